@@ -156,6 +156,6 @@ def pytest_configure():
     os.environ.setdefault('START_FROM', 'copies')
     os.environ.setdefault('REDO', '32M')
     pytest.register_assert_rewrite('replication.check_scenarios', 'replication.alter_scenarios', 'replication.repair_scenarios',
-                                   'replication.generated_keys')
+                                   'replication.generated_keys', 'replication.one_server')
     # As with Ctrl-C, the fixtures stop their servers and no further test runs.
     signal.signal(signal.SIGTERM, signal.default_int_handler)

@@ -6,7 +6,7 @@
 # make GLIBC_ROOT=DIR: both libraries for the older glibc that is unpacked in that directory.
 CC ?= gcc
 OUT := build
-FOLDERS := base sql write_set keys digest mariadb guard session order reader wsrep
+FOLDERS := base sql write_set keys digest mariadb guard session order client reader wsrep
 SOURCES := $(wildcard $(FOLDERS:%=%/*.c))
 PLUGIN_SOURCES := $(wildcard mysql/*.c mysql/*/*.c)
 MYSQL_SOURCES := $(PLUGIN_SOURCES) $(filter-out wsrep/loader.c,$(SOURCES))

@@ -23,19 +23,6 @@ EXPORT const struct protection_row {
 #include "needs.def"
 };
 
-enum protection_bit {
-    NOTHING = 0,
-#define PROTECTION(name, server, necessity, consequence) name = 1ULL << PROTECTION_##name,
-#define SYMBOL(constant, names, protections)
-#include "needs.def"
-};
-
-static const uint64_t protected_by[SYMBOL_COUNT] = {
-#define PROTECTION(name, server, necessity, consequence)
-#define SYMBOL(constant, names, protections) protections,
-#include "needs.def"
-};
-
 static _Atomic bool has_failed_probe[PROTECTION_COUNT], is_waived[PROTECTION_COUNT];
 
 void protection_set(enum protection protection, bool works) { has_failed_probe[protection] = !works; }
@@ -53,8 +40,17 @@ static bool is_needed(enum protection protection) {
 
 // Returns the names of the first symbol that the protection lacks, or NULL.
 static const char *missing_symbol(enum protection protection) {
+    enum { NOTHING };
+#define PROTECTION(name, server, necessity, consequence) __attribute__((unused)) const int name = protection == PROTECTION_##name;
+#define SYMBOL(constant, names, protections)
+#include "needs.def"
+    const bool is_needed_for_it[SYMBOL_COUNT] = {
+#define PROTECTION(name, server, necessity, consequence)
+#define SYMBOL(constant, names, protections) protections,
+#include "needs.def"
+    };
     for (enum symbol symbol = 0; symbol < SYMBOL_COUNT; symbol++) {
-        if (protected_by[symbol] >> protection & 1 && !symbol_address(symbol)) {
+        if (is_needed_for_it[symbol] && !symbol_address(symbol)) {
             return symbol_names(symbol);
         }
     }

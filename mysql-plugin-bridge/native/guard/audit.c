@@ -28,6 +28,7 @@
 // The following constants and structures are those of the server's public interface for plugins.
 enum { CLASS_GENERAL = 0, CLASS_CONNECTION = 1, CLASS_TABLE = 15 };
 enum { GENERAL_LOG = 0, GENERAL_ERROR = 1, GENERAL_STATUS = 3, GENERAL_WARNING = 4, CONNECTION_DISCONNECT = 1 };
+enum { COMMAND_CHANGE_USER = 17, COMMAND_RESET = 31 };
 enum { TABLE_LOCK = 0, TABLE_CREATE = 1, TABLE_DROP = 2, TABLE_RENAME = 3, TABLE_ALTER = 4 };
 enum { PLUGIN_VERSION = 0x0100, AUDIT_PLUGIN = 5, AUDIT_VERSION = 0x0302, LICENSE_GPL = 1, MATURITY_STABLE = 5, UNSIGNED_LONG_LONG = 4 };
 
@@ -143,8 +144,20 @@ static bool would_commit_undone_rows(const struct guard_host *host, void *sessio
                  : has_undone_fragments_silently(host, session);
 }
 
+// A procedure's statements wait when they lock their tables, and those of a trigger or function not at all.
+static void announce_statement(const struct guard_host *host, void *session) {
+    const struct server_string *text = mariadb.text(session);
+    host->session_statement_ends(session, false); // the pool of threads may have ended this thread's last one elsewhere
+    if (mariadb.is_local(session) && text->at && !client_statement_is_within(session)) {
+        host->session_statement_begins(session, &(struct statement){text->at, text->length, 0, VERSION_OF_MARIADB});
+    }
+}
+
 static void on_general(const struct guard_host *host, void *session, const struct general_event *event) {
     global_settings_trust_creators();
+    if (announces(event, "Query") || announces(event, "Execute")) {
+        announce_statement(host, session);
+    }
     if (announces(event, "Query") && mariadb.is_local(session)) {
         const struct server_string *text = mariadb.text(session);
         host->statement_begins(host->provider, event->connection, (struct bytes){(const uint8_t *)event->user, event->user_length},
@@ -167,6 +180,10 @@ static void on_general(const struct guard_host *host, void *session, const struc
             mariadb.abort_transaction(session); // the client's next statement gets error 1213, as after a conflict
         }
         has_engine_rolled_back = false;
+        host->session_statement_ends(session, event->error != 0);
+        if (mariadb.protocol_command(session) == COMMAND_RESET || mariadb.protocol_command(session) == COMMAND_CHANGE_USER) {
+            host->session_was_reset(session);
+        }
         host->statement_ends(host->provider, event->connection, event->error != 0);
         if (!event->error && mariadb_runs(session, "set_option ") && mariadb.is_local(session)) {
             global_settings_follow_set(session);
@@ -200,6 +217,14 @@ static void notify(void *session, unsigned class, const void *event) {
         on_table(host, session, event);
     } else if (*(const unsigned *)event == CONNECTION_DISCONNECT) {
         system_tables_look_for_unlock(session, true);
+        host->session_disconnects(session);
+    }
+}
+
+static void release(void *session) {
+    const struct guard_host *host = served;
+    if (host) {
+        host->session_is_released(session);
     }
 }
 
@@ -217,7 +242,7 @@ static const struct {
     void (*release)(void *session);
     void (*notify)(void *session, unsigned class, const void *event);
     unsigned long classes;
-} functions = {AUDIT_VERSION, NULL, notify, 1 << CLASS_GENERAL | 1 << CLASS_CONNECTION | 1 << CLASS_TABLE};
+} functions = {AUDIT_VERSION, release, notify, 1 << CLASS_GENERAL | 1 << CLASS_CONNECTION | 1 << CLASS_TABLE};
 
 static const struct server_counter counters[] = {
     {"carillon_guard_refusals", (void *)&strict_refusals, UNSIGNED_LONG_LONG},

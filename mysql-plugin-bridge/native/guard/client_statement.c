@@ -158,10 +158,11 @@ static bool needs_no_rule(void *session) {
     return false;
 }
 
+// The text of a stored program's statement cannot lie where that of its caller does.
+bool client_statement_is_within(void *session) { return outermost.session == session && outermost.text.at != mariadb.text(session)->at; }
+
 bool client_statement_begin(struct provider *p, void *session) {
-    // The text of a stored program's statement cannot lie where that of its caller does.
-    const bool is_within = outermost.session == session && outermost.text.at != mariadb.text(session)->at;
-    const bool begins = !is_within && mariadb.protocol_command(session) == COMMAND_QUERY;
+    const bool begins = !client_statement_is_within(session) && mariadb.protocol_command(session) == COMMAND_QUERY;
     if (begins) {
         outermost = (struct outermost){.session = session, .text = *mariadb.text(session)};
         request = (struct request){session, outermost.text};

@@ -35,4 +35,7 @@ bool client_statement_look_ahead(struct provider *p, void *session, bool has_suc
 // after INSERT IGNORE it tells nobody. This turns unique_checks on again. Appliers insert row by row anyway, and they set the pace.
 void client_statement_check_uniqueness(void *session);
 
+// Whether the statement that the server announces is one of a stored program, which the client's text has called.
+bool client_statement_is_within(void *session);
+
 #endif

@@ -10,6 +10,7 @@
 #include "write_set/binlog.h"
 
 struct row_time_zone;
+struct statement;
 struct write_set;
 
 // What the guard needs of the parts above it.
@@ -28,6 +29,12 @@ struct guard_host {
     void (*has_created_table)(struct provider *p, bool is_complete);
     // The calling thread begins an event of the scheduler. See scheduler_run_is_refused.
     void (*judge_event)(struct provider *p);
+    // The functions of client/sessions.h.
+    bool (*session_statement_begins)(void *session, const struct statement *statement);
+    void (*session_statement_ends)(void *session, bool has_failed);
+    void (*session_was_reset)(void *session);
+    void (*session_disconnects)(void *session);
+    void (*session_is_released)(void *session);
 };
 
 void guard_start(struct guard_host host);

@@ -3,6 +3,7 @@
 
 #include "row_keys.h"
 
+#include "write_set/lock_keys.h"
 #include "write_set/mixed.h"
 
 #include <stdlib.h>
@@ -132,6 +133,30 @@ static void add_row_key(struct keys *keys, const struct table *table, const stru
     }
 }
 
+// Whether the values of the key are the bytes by which InnoDB's handler names the parent's row.
+static bool spells_parents_name(const struct table *table, const struct key *key) {
+    bool does = key_is_like_mariadbs(table, key);
+    for (size_t i = 0; i < key->part_count; i++) {
+        does &= table->columns[key->parts[i].column].kind != COLUMN_STRING;
+    }
+    return does;
+}
+
+// InnoDB locks the parent that a row gets, which other nodes' locking reads must learn.
+static void lock_parent(struct keys *keys, const struct table *table, const struct key *key, const struct value *row) {
+    if (!spell_key(keys, table, key, row) || keys->scratch.failed) {
+        return;
+    }
+    const size_t skipped = key->mark ? sizeof key->mark : 0;
+    keys->scratch.at[skipped] = KEY_OF_PRIMARY;
+    const wsrep_buf_t name = {keys->scratch.at + skipped, spells_parents_name(table, key) ? keys->scratch.length - skipped : 0};
+    keys->failed |= !lock_keys_mark_parent(keys->ws, key->database, key->table, name);
+    if (keys->locks) {
+        const char *const child[] = {table->database, table->name};
+        held_locks_add_parent(keys->locks, child, (const char *const[]){key->database, key->table}, name);
+    }
+}
+
 // By the bytes, as InnoDB decides whether to cascade.
 static bool is_changed(const struct key *key, const struct value *before, const struct value *after) {
     for (size_t i = 0; i < key->part_count; i++) {
@@ -178,6 +203,9 @@ static void add_row(struct keys *keys, const struct table *table, enum binlog_ty
         }
         if (changes && after) {
             add_row_key(keys, table, key, after, key_type);
+        }
+        if (key->role == KEY_PARENT && changes && type != BINLOG_DELETE) {
+            lock_parent(keys, table, key, after ? after : row);
         }
         keys->has_counter_key |= key->role == KEY_COUNTER && changes && type != BINLOG_DELETE;
         latest->new_parents |= key->role == KEY_PARENT && changes && type != BINLOG_DELETE ? key_bit(i) : 0;

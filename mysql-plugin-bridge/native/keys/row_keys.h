@@ -17,8 +17,11 @@ struct reference_changes {
     bool has_unusual_identity; // the identity of an updated or deleted row has a text that is long, or is not ASCII
 };
 
+struct held_locks;
+
 struct keys {
     struct write_set *ws;
+    struct held_locks *locks; // gets the parents of new children; may be NULL
     bool is_mixed;   // they must also meet MariaDB's
     uint8_t lane;    // then this node's
     bool is_serial;  // it has effects that no key names, so nothing is applied beside it

@@ -10,6 +10,7 @@
 #include "description.h"
 #include "keys/row_keys.h"
 #include "sql/statement.h"
+#include "write_set/lock_keys.h"
 #include "write_set/mixed.h"
 #include "write_set/tables.h"
 
@@ -72,6 +73,9 @@ static void add_cascade(struct adding *adding, enum binlog_type type) {
     }
     if (type == BINLOG_UPDATE) {
         add_all_rows(keys, &table->taken_by_updates, &named, WSREP_KEY_EXCLUSIVE);
+    }
+    for (const char *database = NULL, *name = NULL; names_next(&table->cascaded, &database, &name);) {
+        keys->failed |= is_named(&named, database, name) && !lock_keys_mark_unknown_changes(keys->ws, database, name);
     }
     for (const char *database = NULL, *name = NULL; names_next(&table->cascaded_parents, &database, &name);) {
         if (is_named(&named, database, name)) {
@@ -216,8 +220,8 @@ static void take_named_tables(struct keys *keys) {
     keys->is_serial = true;
 }
 
-bool lacking_keys_add(struct provider *p, struct write_set *ws, uint32_t *flags, bool *has_counter_key) {
-    struct adding adding = {.provider = p, .keys.ws = ws};
+bool lacking_keys_add(struct provider *p, struct write_set *ws, struct held_locks *locks, uint32_t *flags, bool *has_counter_key) {
+    struct adding adding = {.provider = p, .keys = {.ws = ws, .locks = locks}};
     struct bytes events = {ws->data.at, ws->data.length};
     for (struct bytes event; binlog_next(&events, &event);) {
         if (binlog_type(event) == BINLOG_TABLE_MAP) {

@@ -9,13 +9,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct held_locks;
 struct provider;
 struct write_set;
 
 // Turns the protection off if this server does not allow it.
 void lacking_keys_init(void);
 // Adds PA_UNSAFE to `flags` if the write set must be applied alone, and IMPLICIT_DEPS if a row names a parent that InnoDB has not checked.
-// False: memory ran out.
-bool lacking_keys_add(struct provider *p, struct write_set *ws, uint32_t *flags, bool *has_counter_key);
+// `locks` is as in row_keys.h. False: memory ran out.
+bool lacking_keys_add(struct provider *p, struct write_set *ws, struct held_locks *locks, uint32_t *flags, bool *has_counter_key);
 
 #endif

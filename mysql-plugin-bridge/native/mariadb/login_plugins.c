@@ -5,6 +5,7 @@
 
 #include "base/symbols.h"
 
+#include <pthread.h>
 #include <string.h>
 
 enum { AUTHENTICATION_PLUGIN = 7 };
@@ -45,9 +46,12 @@ void login_plugin_wrap(const char *name, authenticate *check, authenticate *_Ato
         return;
     }
     struct password_functions *functions = plugin->declaration->functions;
+    static pthread_mutex_t wrapping = PTHREAD_MUTEX_INITIALIZER;
+    pthread_mutex_lock(&wrapping);
     if (functions->check != check) {
         *servers_own = functions->check;
         functions->check = check;
     }
+    pthread_mutex_unlock(&wrapping);
     unlock(NULL, plugin);
 }

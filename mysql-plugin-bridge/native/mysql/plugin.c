@@ -5,6 +5,7 @@
 #include "base/restore_marker.h"
 #include "base/symbols.h"
 #include "mysql/admission/admission.h"
+#include "mysql/admission/clients.h"
 #include "mysql/admission/local_work.h"
 #include "mysql/admission/persist.h"
 #include "mysql/commit/catalog.h"
@@ -115,8 +116,11 @@ static int stop(void *plugin) {
 }
 
 static int on_audit_event(THD *thread, int event_class, const void *event) {
+    if (!mysql_clients_follow(thread, event_class, event)) {
+        return 1;
+    }
     if (event_class == AUDIT_CONNECTION) {
-        return !logins_admit(thread, event);
+        return *(const int *)event != AUDIT_DISCONNECTS && !logins_admit(thread, event);
     }
     if (event_class == AUDIT_PARSE) {
         return admission_parse(thread, event);
@@ -134,7 +138,8 @@ static int replication = REPLICATION_INTERFACE_VERSION;
 static struct audit_descriptor audit = {
     AUDIT_INTERFACE_VERSION, admission_release, on_audit_event,
     {[AUDIT_PARSE] = AUDIT_BEFORE_PARSE, [AUDIT_VARIABLE] = AUDIT_VARIABLE_SET, [AUDIT_COMMAND] = AUDIT_COMMAND_START | AUDIT_COMMAND_END,
-     [AUDIT_QUERY] = AUDIT_QUERY_START | AUDIT_QUERY_END, [AUDIT_CONNECTION] = AUDIT_LOGIN_BEGINS | AUDIT_LOGIN_ENDS | AUDIT_USER_CHANGED}};
+     [AUDIT_QUERY] = AUDIT_QUERY_START | AUDIT_QUERY_END,
+     [AUDIT_CONNECTION] = AUDIT_LOGIN_BEGINS | AUDIT_LOGIN_ENDS | AUDIT_USER_CHANGED | AUDIT_DISCONNECTS}};
 
 #define AUTHOR "The Carillon authors"
 // mysqld --initialize ignores plugin_load_add, and obeys early_plugin_load.

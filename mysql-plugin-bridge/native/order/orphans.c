@@ -11,6 +11,7 @@
 #include "session/identity.h"
 #include "session/post.h"
 #include "session/session.h"
+#include "trx.h"
 #include "write_set/write_set.h"
 
 #include <stdlib.h>
@@ -44,6 +45,17 @@ struct event *own_event(struct write_set *ws, const wsrep_trx_meta_t *meta, uint
         event_take(event, &ws->data); // mapped before it was sent
     }
     return event;
+}
+
+bool give_place_back(struct provider *p, const struct trx *trx, int64_t seqno) {
+    const wsrep_trx_meta_t meta = {.gtid.seqno = seqno,
+                                   .stid = {.node = session_id(p->session), .trx = trx->id, .conn = trx->connection_id},
+                                   .depends_on = seqno - 1};
+    struct event *event = own_event(&(struct write_set){0}, &meta, WSREP_FLAG_TRX_START | WSREP_FLAG_TRX_END, true);
+    if (event) {
+        feed_push(p, event);
+    }
+    return event != NULL;
 }
 
 void orphan_verdict(struct provider *p, struct orphan *orphan, int64_t seqno, int64_t depends_on, bool conflict) {

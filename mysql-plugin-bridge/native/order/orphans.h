@@ -17,4 +17,8 @@ struct event *own_event(struct write_set *ws, const wsrep_trx_meta_t *meta, uint
 void orphan_verdict(struct provider *p, struct orphan *orphan, int64_t seqno, int64_t depends_on, bool conflict);
 void post_rollback(struct provider *p, uint64_t trx_id, int64_t previous_seqno, wsrep_status_t *status);
 
+// An attempt of the transaction has failed, and the server is not to know. The appliers pass its seqno. False: memory ran out.
+struct trx;
+bool give_place_back(struct provider *p, const struct trx *trx, int64_t seqno);
+
 #endif

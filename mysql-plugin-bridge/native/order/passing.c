@@ -189,3 +189,15 @@ bool passing_call(struct passing *passing, uint64_t connection, bool must_give_w
     pthread_mutex_unlock(&passing->lock);
     return is_unsent;
 }
+
+bool passing_await(struct passing *passing, enum ddl_wait purpose, int64_t seqno, int64_t deadline) {
+    struct ddl_waiter waiter = {.purpose = purpose, .seqno = seqno};
+    while ((purpose != DDL_WAIT_TO_READ || passing->open != PASSING_NONE_OPEN) && passing_must_wait(passing, &waiter)) {
+        if (now_ns() >= deadline) {
+            passing_forget(passing, &waiter);
+            return false;
+        }
+        passing_sleep(&waiter, deadline);
+    }
+    return true;
+}

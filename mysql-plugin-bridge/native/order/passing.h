@@ -82,4 +82,7 @@ void passing_forget(struct passing *passing, struct ddl_waiter *waiter);
 // Wakes the client `connection`, if it waits. Returns whether it waits with a write set that it has not sent.
 bool passing_call(struct passing *passing, uint64_t connection, bool must_give_way);
 
+// The whole wait of a thread that has no locks. False: `deadline` has passed.
+bool passing_await(struct passing *passing, enum ddl_wait purpose, int64_t seqno, int64_t deadline);
+
 #endif

@@ -110,6 +110,8 @@ struct trx *trx_new(struct provider *p, uint64_t id, bool listed) {
     trx->has_unprotected_fragment = false;
     trx->fills_in_bulk = false;
     trx->fragment_query_id = 0;
+    trx->locker = NULL;
+    trx->fence = WSREP_SEQNO_UNDEFINED;
     trx->has_mixed_keys = p->mixed->is_on;
     trx->listed = listed;
     trx_begin_again(trx);

@@ -12,6 +12,7 @@
 
 #include <sys/types.h>
 
+struct client;
 struct event;
 struct provider;
 
@@ -54,6 +55,7 @@ struct trx {
     int64_t depends_on;
     uint64_t order; // the place `seqno` is of the order that began as this one
     int64_t previous_seqno; // of the fragment before
+    int64_t fence;          // it fails if this node was absent from a view after this seqno (named_locks.h)
     int64_t seen_at_most;   // it may not have seen what the server committed after this seqno
     int64_t drew_keys_after; // the server was at this seqno when it first generated a key for the transaction
     bool has_counter_key;   // see row_keys.h
@@ -68,6 +70,7 @@ struct trx {
     bool has_unprotected_fragment; // with updates or deletes, and without gap locks
     bool fills_in_bulk;          // InnoDB fills an empty table without undo records for its rows
     uint64_t fragment_query_id;  // statements with lower ids began before its latest fragment
+    struct client *locker;       // whose locks its last write set stands for; NULL: nobody's (locked_commit.h)
     uint64_t ticket;
     struct row_time_zone time_zone;
     struct call call;

@@ -7,6 +7,7 @@
 #include "base/confined.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "client/named_locks.h"
 #include "grace.h"
 #include "greet.h"
 #include "order/event.h"
@@ -16,6 +17,7 @@
 #include "session/child.h"
 #include "session/disk_space.h"
 #include "session/isolation.h"
+#include "session/read_lease.h"
 #include "session/reconnect.h"
 #include "session/session.h"
 
@@ -195,6 +197,8 @@ static void keep_connected(struct provider *p) {
             s->no_welcome_said = false;
             s->no_room_said = false;
             session_read(p, fd, filled, reason, sizeof reason);
+            read_lease_end();
+            named_locks_lose(p); // the sidecar gives them up
             session_went_down(p, fd);
             report_ended(p, WSREP_LOG_INFO, "The connection to the sidecar ended", reason);
             continue;

@@ -9,6 +9,7 @@
 #include "mariadb/gtid_domain.h"
 #include "order/event.h"
 #include "order/feed.h"
+#include "order/other_writers.h"
 #include "order/passing.h"
 #include "order/success_vote.h"
 #include "order/transfers.h"
@@ -131,6 +132,7 @@ bool on_view(struct incoming *f) {
     }
     incoming_counted(f, f->length);
     if (primary) {
+        other_writers_note_view(event->seqno, event->starts);
         mixed_set(f->p, is_mixed);
         f->p->mixed->oldest_mysql = oldest_mysql;
         f->p->mixed->newest_mysql = newest_mysql;

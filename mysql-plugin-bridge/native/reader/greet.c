@@ -19,6 +19,7 @@
 #include "session/health.h"
 #include "session/identity.h"
 #include "session/isolation.h"
+#include "session/read_lease.h"
 #include "session/reconnect.h"
 #include "session/room.h"
 #include "session/server_frame.h"
@@ -222,6 +223,11 @@ enum greet_result session_greet(struct provider *p, int fd, size_t *filled, char
     passing_hear(p->passing, (struct ddl_in_group){-1, -1, -1}); // this sidecar tells what it knows
     room_forget();
     scheduler_role_name(false);
+    if (takes & FRAME_WELCOME_TAKES_LOCKS) {
+        read_lease_begin(p);
+    } else {
+        s->knows_locks = false;
+    }
     pthread_mutex_lock(&p->feed->lock);
     p->feed->epoch++;
     p->feed->consumed = 0;

@@ -8,6 +8,7 @@
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/orphans.h"
+#include "order/other_writers.h"
 #include "order/shield.h"
 #include "order/trx.h"
 #include "order/votes.h"
@@ -67,6 +68,14 @@ bool on_verdict(struct incoming *f) {
             shield_lost(p->shield, seqno);
         }
         orphan_verdict(p, orphan, seqno, depends_on, result != 0);
+        return true;
+    }
+    // The transaction stays without a seqno, so that brute force treats it like any other that has yet to be ordered.
+    if (call && call->trx && result != 0 && f->flags & FRAME_VERDICT_OUTDATED && give_place_back(p, call->trx, seqno)) {
+        call->status = WSREP_TRX_FAIL;
+        call->seqno = seqno;
+        call->is_outdated = true;
+        call_done(call);
         return true;
     }
     incoming_received(f, seqno);
@@ -164,6 +173,9 @@ bool on_write_set(struct incoming *f) {
     event->certified = certified != 0;
     event->stid = stid;
     event->data_length = data_length;
+    if (incoming_is_new(f, seqno)) {
+        other_writers_note(seqno, flags, certified, &stid, names);
+    }
     if (!whole) {
         s->partial = event;
         return true;

@@ -9,6 +9,7 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/scheduler_role.h"
+#include "client/named_locks.h"
 #include "guard/guard.h"
 #include "incoming.h"
 #include "keys/generated_keys.h"
@@ -171,6 +172,23 @@ static bool on_runs_events(struct incoming *f) {
     return true;
 }
 
+static bool on_locks_known(struct incoming *f) {
+    const bool are_known = frame_get_u8(&f->in);
+    if (!frame_read(&f->in)) {
+        return false;
+    }
+    f->p->session->knows_locks = are_known;
+    return true;
+}
+
+static bool on_locks_lost(struct incoming *f) {
+    if (!frame_read(&f->in)) {
+        return false;
+    }
+    named_locks_lose(f->p);
+    return true;
+}
+
 static bool on_peer(struct incoming *f) {
     char *ip = frame_get_text(&f->in);
     if (!frame_read(&f->in) || strlen(ip) > PEER_IP_MAX) {
@@ -227,6 +245,8 @@ static bool act(struct incoming *f) {
     case FRAME_ROOM: return on_room(f);
     case FRAME_TAKEOVER: return on_takeover(f);
     case FRAME_RUNS_EVENTS: return on_runs_events(f);
+    case FRAME_LOCKS_KNOWN: return on_locks_known(f);
+    case FRAME_LOCKS_LOST: return on_locks_lost(f);
     case FRAME_VIEW: return on_view(f);
     case FRAME_STATE_REQUEST: return on_state_request(f);
     case FRAME_DONATE: return on_donate(f);

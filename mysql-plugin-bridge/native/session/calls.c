@@ -50,6 +50,7 @@ bool calls_register(struct calls *calls, struct call *call) {
         atomic_store_explicit(&call->fragments_done, 0, memory_order_relaxed);
         call->sent = false;
         call->lost = false;
+        call->is_outdated = false;
         if (call->frame) {
             put_u64(call->frame->bytes + 8, call->id); // from here on the reader may send it
         }

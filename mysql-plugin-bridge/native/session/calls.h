@@ -29,6 +29,7 @@ struct call {
     int64_t depends_on;
     bool conflict;
     bool lost; // CERTIFY: never ordered, with nothing wrong but that who had it is gone: it may be sent again
+    bool is_outdated; // CERTIFY: it has failed only by a probe, and its place is given back
     char *text;
     size_t text_length; // RESULT: the text may have zeros
 };

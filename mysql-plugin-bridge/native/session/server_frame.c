@@ -31,7 +31,7 @@ bool describe_server(struct provider *p, int fd) {
     length += put_product(frame + length);
     frame_header(frame, (uint32_t)length, FRAME_SERVER, 0);
     put_u16(frame + 6, FRAME_SERVER_REQUIRED | FRAME_SERVER_REPORTS_OUTCOMES | FRAME_SERVER_TAKES_ROOM | FRAME_SERVER_TAKES_TAKEOVER |
-                           (has_plugin() ? FRAME_SERVER_TAKES_VERSIONS : FRAME_SERVER_TAKES_DDL));
+                           FRAME_SERVER_TAKES_LOCKS | (has_plugin() ? FRAME_SERVER_TAKES_VERSIONS : FRAME_SERVER_TAKES_DDL));
     uint8_t *body = frame + FRAME_HEADER_LENGTH;
     body[0] = (uint8_t)(p->args.proto_ver > 0 && p->args.proto_ver < 255 ? p->args.proto_ver : 4);
     put_u32(body + 1, gtid_domain());

@@ -167,7 +167,7 @@ bool session_await(struct provider *p) {
     return up;
 }
 
-wsrep_status_t session_call(struct provider *p, struct frame_out *frame, struct call *call, int64_t deadline) {
+wsrep_status_t session_begin_call(struct provider *p, struct frame_out *frame, struct call *call) {
     if (!frame_end(frame)) {
         return WSREP_SIZE_EXCEEDED;
     }
@@ -183,7 +183,12 @@ wsrep_status_t session_call(struct provider *p, struct frame_out *frame, struct 
             return WSREP_CONN_FAIL;
         }
     }
-    return call_await(p, call, deadline) ? (wsrep_status_t)call->status : WSREP_CONN_FAIL;
+    return WSREP_OK;
+}
+
+wsrep_status_t session_call(struct provider *p, struct frame_out *frame, struct call *call, int64_t deadline) {
+    const wsrep_status_t status = session_begin_call(p, frame, call);
+    return status != WSREP_OK ? status : call_await(p, call, deadline) ? (wsrep_status_t)call->status : WSREP_CONN_FAIL;
 }
 
 wsrep_status_t session_leave(struct provider *p, struct call *call, int64_t deadline) {

@@ -64,6 +64,7 @@ struct session {
     _Atomic int64_t wanted;   // somebody beside the sidecar waits until this is released; -1: nobody
     bool takes_stalls;        // under write_lock: NOTICES may end with a stall
     _Atomic bool takes_outcomes;
+    _Atomic bool knows_locks; // all members know probes and named locks
     _Atomic bool takes_ddl;   // the sidecar is told of long DDL, which stock MySQL has not
     struct posts posts;
     struct gathered gathered;
@@ -106,6 +107,8 @@ bool session_flush_gathered(struct provider *p, bool may_wait);
 enum send_result session_send_frame(struct provider *p, struct frame_out *frame);
 // Builds nothing new: sends the frame, waits for its RESULT, sends it again to a new sidecar. Status of the answer, or CONN_FAIL.
 wsrep_status_t session_call(struct provider *p, struct frame_out *frame, struct call *call, int64_t deadline);
+// Its first half. After OK the caller must end the call with call_await.
+wsrep_status_t session_begin_call(struct provider *p, struct frame_out *frame, struct call *call);
 // Has the sidecar leave the group. At the deadline the connection ends (the reader makes another one), and whoever waits for room in its
 // socket gives up.
 wsrep_status_t session_leave(struct provider *p, struct call *call, int64_t deadline);

@@ -28,6 +28,7 @@ struct counters {
     _Atomic int64_t local_cert_failures;
     _Atomic int64_t local_replays;
     _Atomic int64_t causal_reads;
+    _Atomic int64_t resends; // of write sets that have failed only by a probe
     _Atomic int64_t certified;
     _Atomic int64_t deps_distance;
 };

@@ -258,6 +258,48 @@ bool ws_append_key(struct write_set *ws, const wsrep_buf_t *parts, size_t count,
     return ok;
 }
 
+uint64_t ws_hash_key(const wsrep_buf_t *parts, size_t count) {
+    uint8_t bytes[WS_HASHED_BYTES_MAX + 4 * WS_KEY_PARTS_MAX];
+    size_t length = 0;
+    for (size_t i = 0; i < count; i++) {
+        length += put_part(bytes + length, &parts[i]);
+    }
+    return XXH3_64bits(bytes, length);
+}
+
+static uint32_t *slot_of_key(const struct write_set *ws, uint64_t hash) {
+    uint32_t slot = (uint32_t)hash & (ws->index_size - 1);
+    while (ws->index[slot] && key_hash(ws, ws->index[slot] - 1) != hash) {
+        slot = (slot + 1) & (ws->index_size - 1);
+    }
+    return &ws->index[slot];
+}
+
+bool ws_append_hashed_key(struct write_set *ws, const wsrep_buf_t table[2], uint64_t hash, wsrep_key_type_t type) {
+    uint32_t number = WS_TABLE_NONE;
+    const bool is_new = ws->key_count == 0 || !*slot_of_key(ws, hash);
+    return (!is_new || (ws_append_key(ws, table, 2, WSREP_KEY_SHARED) && table_number(ws, table, 2, &number))) &&
+           add_key(ws, hash, type, WS_KEY_PARTS_MAX, number);
+}
+
+// It has the depth of a database, since those stay in the index when a write set has too many rows for it.
+bool ws_append_marker(struct write_set *ws, const wsrep_buf_t table[2], uint64_t hash) {
+    uint32_t number = WS_TABLE_NONE;
+    return table_number(ws, table, 2, &number) && add_key(ws, hash, WSREP_KEY_REFERENCE, 1, number);
+}
+
+bool ws_append_probe(struct write_set *ws, const wsrep_buf_t table[2], uint64_t hash, uint32_t question) {
+    uint32_t number = WS_TABLE_NONE;
+    if (table && !table_number(ws, table, 2, &number)) {
+        return false;
+    }
+    uint8_t key[WS_KEY_LENGTH];
+    put_u64(key, hash);
+    put_u32(key + WS_KEY_META_OFFSET, WSREP_KEY_SHARED | WS_KEY_PARTS_MAX << WS_KEY_DEPTH_SHIFT | number << WS_KEY_TABLE_SHIFT);
+    put_u32(key + WS_KEY_QUESTION_OFFSET, question | UINT32_C(1) << 31);
+    return append(&ws->probes, key, sizeof key);
+}
+
 bool ws_append_data(struct write_set *ws, const struct spill_place *place, const void *at, size_t length) {
     return spill_append(place, &ws->data, at, length);
 }
@@ -273,6 +315,7 @@ static void clear_bytes(struct ws_bytes *bytes) {
 }
 
 void ws_clear(struct write_set *ws) {
+    clear_bytes(&ws->probes);
     clear_bytes(&ws->keys);
     clear_bytes(&ws->names);
     clear_bytes(&ws->values);
@@ -295,6 +338,7 @@ void ws_clear(struct write_set *ws) {
 }
 
 void ws_free(struct write_set *ws) {
+    free(ws->probes.at);
     free(ws->keys.at);
     free(ws->names.at);
     free(ws->values.at);
@@ -314,7 +358,7 @@ void ws_write_header(const struct write_set *ws, const struct ws_header *header,
     put_u64(at + WS_CONNECTION_ID_OFFSET, header->connection_id);
     put_u64(at + WS_LAST_SEEN_OFFSET, (uint64_t)header->last_seen);
     put_u64(at + WS_PREVIOUS_SEQNO_OFFSET, (uint64_t)header->previous_seqno);
-    put_u32(at + WS_KEY_COUNT_OFFSET, ws->key_count);
+    put_u32(at + WS_KEY_COUNT_OFFSET, ws->key_count + (uint32_t)(ws->probes.length / WS_KEY_LENGTH));
     put_u32(at + WS_NAMES_LENGTH_OFFSET, (uint32_t)ws->names.length);
     put_u64(at + WS_DATA_LENGTH_OFFSET, ws->data.length);
     put_u32(at + WS_ANNOTATION_LENGTH_OFFSET, (uint32_t)ws->annotation.length);

@@ -27,6 +27,7 @@ enum {
     WS_COUNTED_KEY_LENGTH = 8,
     WS_COUNTED_OVERHEAD = 192,
     WS_KEY_META_OFFSET = 8,
+    WS_KEY_QUESTION_OFFSET = 12,
     WS_KEY_DEPTH_SHIFT = 2,
     WS_KEY_TABLE_SHIFT = 4,
     WS_KEY_PARTS_MAX = 3,
@@ -35,6 +36,16 @@ enum {
     WS_FLAG_UNSHIELDED = 1 << 16, // beside the flags of the wsrep API
     WS_FLAG_PLUGIN_KEYS = 1 << 17,
     WS_FLAG_MIXED_KEYS = 1 << 18,
+
+    // A probe's question: docs/internals/formats.md. The sidecars add a write set's notes to the flags that they deliver.
+    WS_PROBE_SEQNO_MASK = (1 << 26) - 1,
+    WS_PROBE_TYPE_SHIFT = 26,
+    WS_PROBE_COUNTS_OWN = 1 << 28,
+    WS_PROBE_IS_FINAL = 1 << 29,
+    WS_PROBE_IS_NOTE = 1 << 30,
+    WS_NOTE_MARKERS = 1 << 20,
+    WS_NOTE_CLAIM_SHIFT = 21,
+    WS_NOTE_CLAIM_MAX = 15,
 
     // Sections longer than this travel as fragments before the header.
     WS_INLINE_MAX = 256 << 10
@@ -48,6 +59,7 @@ struct ws_bytes {
 
 // One owner thread at a time. Memory is kept from use to use (ws_clear) up to a bound.
 struct write_set {
+    struct ws_bytes probes; // they travel before the keys
     struct ws_bytes keys;
     struct ws_bytes names;
     struct ws_bytes values; // of the first row keys: u32 number of the key, u8 length, bytes
@@ -68,6 +80,15 @@ struct write_set {
 
 // All return false if memory ran out.
 bool ws_append_key(struct write_set *ws, const wsrep_buf_t *parts, size_t count, wsrep_key_type_t type);
+// These two take a hash of their own. `table` has the names of a database and a table; a probe may have none. A marker conflicts with
+// nothing, and only probes find it.
+bool ws_append_marker(struct write_set *ws, const wsrep_buf_t table[2], uint64_t hash);
+bool ws_append_probe(struct write_set *ws, const wsrep_buf_t table[2], uint64_t hash, uint32_t question);
+// As ws_append_key, for a row whose key ws_hash_key has hashed.
+bool ws_append_hashed_key(struct write_set *ws, const wsrep_buf_t table[2], uint64_t hash, wsrep_key_type_t type);
+// The parts have at most WS_HASHED_BYTES_MAX together.
+enum { WS_HASHED_BYTES_MAX = 5 << 10 };
+uint64_t ws_hash_key(const wsrep_buf_t *parts, size_t count);
 bool ws_append_data(struct write_set *ws, const struct spill_place *place, const void *at, size_t length);
 bool ws_append_annotation(struct write_set *ws, const void *at, size_t length);
 // Empties it; gives memory back where there is more than a common transaction needs.
@@ -75,7 +96,7 @@ void ws_clear(struct write_set *ws);
 void ws_free(struct write_set *ws);
 
 static inline uint64_t ws_sections_length(const struct write_set *ws) {
-    return (uint64_t)ws->keys.length + ws->names.length + ws->data.length + ws->annotation.length;
+    return (uint64_t)ws->probes.length + ws->keys.length + ws->names.length + ws->data.length + ws->annotation.length;
 }
 
 // What repl.max_ws_size is held against, as Galera counts (docs/internals/formats.md): a limit that was chosen there means the same here.

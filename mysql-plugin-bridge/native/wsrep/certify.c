@@ -5,6 +5,7 @@
 #include "api.h"
 #include "base/park.h"
 #include "base/provider.h"
+#include "client/row_hooks.h"
 #include "commit.h"
 #include "guard/guard.h"
 #include "guard/unchecked_rows.h"
@@ -134,7 +135,11 @@ static wsrep_status_t submit(struct provider *p, wsrep_conn_id_t connection, wsr
         return WSREP_WARNING; // the worker rolls back and retries. After a failed certification it would stop the replica
     }
     debug_sync(&p->debug_sync, DEBUG_SYNC_BEFORE_REPLICATE);
+    if (!has_plugin() && client_provider && flags & WSREP_FLAG_TRX_END && !(flags & WSREP_FLAG_ROLLBACK)) {
+        trx->locker = row_hooks_locker(client_session());
+    }
     const wsrep_status_t status = certify_send(p, trx, trx->flags);
+    trx->locker = NULL;
     if (trx->wakes_once) {
         monitor_forget(&p->commit, &trx->commit_waiter);
     }

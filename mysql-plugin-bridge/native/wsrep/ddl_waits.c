@@ -144,23 +144,7 @@ bool ddl_stops(struct provider *p, const struct event *event) {
     return waits;
 }
 
-static bool await_until(struct provider *p, enum ddl_wait purpose, int64_t seqno, int64_t deadline) {
-    struct ddl_waiter waiter = {.purpose = purpose, .seqno = seqno};
-    while (passing_must_wait(p->passing, &waiter)) {
-        if (now_ns() >= deadline) {
-            passing_forget(p->passing, &waiter);
-            return false;
-        }
-        passing_sleep(&waiter, deadline);
-    }
-    return true;
-}
-
-bool ddl_await_for_read(struct provider *p, int64_t seqno, int64_t deadline) {
-    return is_none_open(p) || await_until(p, DDL_WAIT_TO_READ, seqno, deadline);
-}
-
-void ddl_await_end(struct provider *p) { await_until(p, DDL_WAIT_FOR_END, WSREP_SEQNO_UNDEFINED, PARK_FOREVER); }
+void ddl_await_end(struct provider *p) { passing_await(p->passing, DDL_WAIT_FOR_END, WSREP_SEQNO_UNDEFINED, PARK_FOREVER); }
 
 static bool await_release(struct provider *p, struct ddl_waiter *waiter, const struct waiting_client *client) {
     int64_t primary_at = now_ns();

@@ -21,8 +21,6 @@ void ddl_await_for_replay(struct provider *p, struct trx *trx);
 void ddl_await_as_applier(struct provider *p, const struct event *event);
 // Whether such an applier would wait.
 bool ddl_stops(struct provider *p, const struct event *event);
-// A causal read that must see `seqno`, which the apply monitor has reached. False: the deadline has passed.
-bool ddl_await_for_read(struct provider *p, int64_t seqno, int64_t deadline);
 // Waits until no statement is open.
 void ddl_await_end(struct provider *p);
 // The client of the statement `seqno` waits for the release, if that was promised. Without a release its connection ends.

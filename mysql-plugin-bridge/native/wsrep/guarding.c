@@ -3,11 +3,13 @@
 
 #include "guarding.h"
 
+#include "client/sessions.h"
 #include "copy_source.h"
 #include "created_check.h"
 #include "ddl_notes.h"
 #include "event_scheduler.h"
 #include "guard/guard.h"
+#include "mariadb_clients.h"
 #include "order/trx.h"
 #include "pause.h"
 
@@ -28,7 +30,14 @@ static bool keeps_undone_rows(struct provider *p, uint64_t transaction, uint64_t
     return keeps;
 }
 
+static void has_applied_statement(void) {
+    ddl_keep_applier_error();
+    mariadb_clients_note_ddl();
+}
+
 void guarding_start(struct provider *p) {
-    guard_start((struct guard_host){p, pause_catch_up, keeps_undone_rows, ddl_keep_applier_error, copy_source_statement_begins,
-                                    copy_source_statement_ends, created_check_end, event_scheduler_judge_run});
+    guard_start((struct guard_host){p, pause_catch_up, keeps_undone_rows, has_applied_statement, copy_source_statement_begins,
+                                    copy_source_statement_ends, created_check_end, event_scheduler_judge_run, session_statement_begins,
+                                    session_statement_ends, session_was_reset, session_disconnects, session_is_released});
+    mariadb_clients_start(p);
 }

@@ -5,15 +5,10 @@
 #ifndef CARILLON_KEY_COLUMN_H
 #define CARILLON_KEY_COLUMN_H
 
+#include "mariadb/handler.h"
+
 #include <stdbool.h>
 #include <stdint.h>
-
-// The beginning of the server's class handler.
-struct handler {
-    void *const *methods;
-    const void *share; // all handlers of a table have the same
-    void *const *table;
-};
 
 // Learns where the server keeps that column. After false the other functions must not be called.
 bool key_column_find(void);

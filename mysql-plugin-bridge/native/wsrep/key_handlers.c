@@ -16,7 +16,7 @@
 #include <string.h>
 
 enum { HA_ERR_FOUND_DUPP_KEY = 121, HA_ERR_RECORD_CHANGED = 123, HA_ERR_LOCK_DEADLOCK = 149, HA_ERR_AUTOINC_READ_FAILED = 166 };
-enum { ENGINE_INNODB = 12, COM_STMT_BULK_EXECUTE = 250, MEM_ROOT_WORDS = 64, MEM_ROOT_BLOCK_BYTES = 8 << 10 };
+enum { COM_STMT_BULK_EXECUTE = 250 };
 // A statement and its triggers draw keys for so many tables at most.
 enum { DRAWS_KEPT = 64 };
 
@@ -202,31 +202,10 @@ static bool stand_in(struct handler_class *class, void *const *methods) {
            vtable_put(methods + index_of.draw, draw);
 }
 
-// The server makes such a handler without a table, too, when it drops one. This one stays unused until the server exits.
-static void *const *methods_of_engine(void *engine) {
-    static void *memory[MEM_ROOT_WORDS];
-    void (*prepare)(unsigned instrument, void *memory, size_t block, size_t first_block, unsigned long flags) =
-        symbol_address(SYMBOL_INIT_ALLOC_ROOT);
-    const struct handler *(*create)(void *share, void *memory, void *engine) = symbol_address(SYMBOL_GET_NEW_HANDLER);
-    prepare(0, memory, MEM_ROOT_BLOCK_BYTES, 0, 0);
-    const struct handler *handler = engine ? create(NULL, memory, engine) : NULL;
-    return handler ? handler->methods : NULL;
-}
-
-static bool stand_in_for_mariadb(void) {
-    void *(*engine_of_type)(void *session, int type) = symbol_address(SYMBOL_HA_RESOLVE_BY_LEGACY_TYPE);
-    void *const *partitions = symbol_address(SYMBOL_PARTITION_ENGINE);
-    return stand_in(&plain, methods_of_engine(engine_of_type(current_session(), ENGINE_INNODB))) &&
-           stand_in(&partitioned, methods_of_engine(*partitions));
-}
-
-static bool stand_in_for_mysql(void) {
-    return stand_in(&plain, vtable_methods(SYMBOL_HANDLER_VTABLE)) && stand_in(&partitioned, vtable_methods(SYMBOL_PARTITIONS_VTABLE));
-}
-
 void key_handlers_install(struct provider *p) {
     static atomic_flag is_installed = ATOMIC_FLAG_INIT;
-    if (served == p && !atomic_flag_test_and_set(&is_installed) && !(has_plugin() ? stand_in_for_mysql() : stand_in_for_mariadb())) {
+    if (served == p && !atomic_flag_test_and_set(&is_installed) &&
+        !(stand_in(&plain, handler_methods_of_innodb()) && stand_in(&partitioned, handler_methods_of_partitions()))) {
         protection_turn_off(protection());
     }
 }

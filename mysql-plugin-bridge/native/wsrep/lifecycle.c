@@ -13,6 +13,7 @@
 #include "base/restore_marker.h"
 #include "base/symbols.h"
 #include "base/wait_chain.h"
+#include "client/client.h"
 #include "ddl_repeat.h"
 #include "event_scheduler.h"
 #include "guard/guard.h"
@@ -138,6 +139,7 @@ void provider_destroy(struct provider *p) {
     guard_stop(p);
     sequences_stop(p);
     key_handlers_stop(p);
+    clients_stop(p);
     votes_forget(p);
     text_free(&p->uncompared);
     pthread_mutex_destroy(&p->vote_lock);

@@ -14,8 +14,10 @@
 #include "mariadb/batch_proof.h"
 #include "mariadb/server_locks.h"
 #include "mariadb/waiting_client.h"
+#include "mariadb_clients.h"
 #include "order/event.h"
 #include "order/feed.h"
+#include "order/passing.h"
 #include "session/calls.h"
 #include "session/health.h"
 #include "session/session.h"
@@ -85,27 +87,31 @@ bool pause_take_kill(void) {
     return is_killed;
 }
 
+static bool has_applied(struct provider *p, int64_t seqno, int64_t deadline) {
+    return monitor_wait(&p->apply, &(struct waiter){0}, seqno, deadline) == MONITOR_ENTERED && !(has_plugin() && seqno >= p->lost);
+}
+
+static bool has_all(struct provider *p, int64_t deadline) {
+    int64_t seqno = WSREP_SEQNO_UNDEFINED;
+    return sync_point(p, deadline, &seqno) == WSREP_OK && has_applied(p, seqno, deadline) &&
+           passing_await(p->passing, DDL_WAIT_TO_READ, seqno, deadline);
+}
+
 wsrep_status_t provider_sync_wait(wsrep_t *w, wsrep_gtid_t *upto, int timeout, wsrep_gtid_t *out) {
     struct provider *p = provider_of(w);
     const int64_t deadline = deadline_after(p, timeout);
     wsrep_uuid_t group;
     provider_group(p, &group);
-    int64_t seqno = upto ? upto->seqno : WSREP_SEQNO_UNDEFINED;
-    if (!upto) {
-        atomic_fetch_add_explicit(&p->counters->causal_reads, 1, memory_order_relaxed);
-        const wsrep_status_t status = sync_point(p, deadline, &seqno);
-        if (status != WSREP_OK) {
-            return status;
-        }
-    } else if (!uuid_equal(&upto->uuid, &group)) {
+    if (upto && !uuid_equal(&upto->uuid, &group)) {
         return WSREP_TRX_MISSING;
     }
-    struct waiter waiter = {0};
-    if (monitor_wait(&p->apply, &waiter, seqno, deadline) != MONITOR_ENTERED || (has_plugin() && seqno >= atomic_load(&p->lost))) {
-        return WSREP_TRX_FAIL;
+    if (!upto) {
+        atomic_fetch_add_explicit(&p->counters->causal_reads, 1, memory_order_relaxed);
     }
     // MariaDB names a seqno only to wait for earlier commits, as for a transaction that has failed and has its turn.
-    if (!upto && !ddl_await_for_read(p, seqno, deadline)) {
+    const bool is_over = upto ? has_applied(p, upto->seqno, deadline)
+                         : timeout < 0 && mariadb_clients_judge_waits(p) ? mariadb_clients_await() : has_all(p, deadline);
+    if (!is_over) {
         return WSREP_TRX_FAIL;
     }
     return out ? provider_last_committed_id(w, out) : WSREP_OK;

@@ -5,11 +5,14 @@
 #include "api.h"
 #include "applier.h"
 #include "base/provider.h"
+#include "client/lock_functions.h"
+#include "client/row_hooks.h"
 #include "ddl_waits.h"
 #include "key_handlers.h"
 #include "leave.h"
 #include "log_once.h"
 #include "mariadb/services.h"
+#include "mariadb_clients.h"
 #include "order/event.h"
 #include "order/feed.h"
 #include "order/progress.h"
@@ -78,7 +81,10 @@ static wsrep_status_t handle(struct provider *p, struct event *event, void *recv
     case EVENT_SYNCED:
         replacement_end(p);
         p->log_once->is_over = true;
+        row_hooks_install();
         key_handlers_install(p);
+        lock_functions_install();
+        mariadb_clients_watch_logins();
         if (p->args.synced_cb(p->args.app_ctx) != WSREP_CB_SUCCESS) {
             provider_log(p, WSREP_LOG_WARN, "The server did not accept that this node is synced");
         }

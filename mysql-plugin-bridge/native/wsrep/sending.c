@@ -7,12 +7,14 @@
 #include "base/park.h"
 #include "base/provider.h"
 #include "base/thread_meter.h"
+#include "client/named_locks.h"
 #include "ddl_waits.h"
 #include "full_disks.h"
 #include "guard/guard.h"
 #include "guard/unchecked_rows.h"
 #include "keys/catalog.h"
 #include "keys/generated_keys.h"
+#include "locked_commit.h"
 #include "mariadb/commit_settings.h"
 #include "mariadb/lacking_keys.h"
 #include "mariadb/mixed_mariadb.h"
@@ -37,14 +39,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { CERTIFY_HEAD = FRAME_HEADER_LENGTH + 8 + WS_HEADER_LENGTH, FRAGMENT_HEAD = FRAME_HEADER_LENGTH + 8 };
+enum { CERTIFY_HEAD = FRAME_HEADER_LENGTH + 8 + WS_HEADER_LENGTH, FRAGMENT_HEAD = FRAME_HEADER_LENGTH + 8, SECTIONS = 5 };
 
 static void count_sent(struct provider *p, const struct write_set *ws) {
     struct counters *c = p->counters;
     atomic_fetch_add_explicit(&c->replicated, 1, memory_order_relaxed);
     atomic_fetch_add_explicit(&c->replicated_bytes, (int64_t)ws_sections_length(ws) + WS_HEADER_LENGTH, memory_order_relaxed);
     atomic_fetch_add_explicit(&c->repl_keys, ws->key_count, memory_order_relaxed);
-    atomic_fetch_add_explicit(&c->repl_keys_bytes, (int64_t)(ws->keys.length + ws->names.length), memory_order_relaxed);
+    atomic_fetch_add_explicit(&c->repl_keys_bytes, (int64_t)(ws->probes.length + ws->keys.length + ws->names.length), memory_order_relaxed);
     atomic_fetch_add_explicit(&c->repl_data_bytes, (int64_t)ws->data.length, memory_order_relaxed);
     atomic_fetch_add_explicit(&c->repl_other_bytes, (int64_t)ws->annotation.length + WS_HEADER_LENGTH, memory_order_relaxed);
 }
@@ -57,7 +59,8 @@ static int add_section(struct iovec *iov, int count, uint8_t *at, size_t length)
 }
 
 static int sections_iov(const struct write_set *ws, struct iovec *iov) {
-    int count = add_section(iov, 0, ws->keys.at, ws->keys.length);
+    int count = add_section(iov, 0, ws->probes.at, ws->probes.length);
+    count = add_section(iov, count, ws->keys.at, ws->keys.length);
     count = add_section(iov, count, ws->names.at, ws->names.length);
     count = add_section(iov, count, ws->data.at, ws->data.length);
     return add_section(iov, count, ws->annotation.at, ws->annotation.length);
@@ -117,7 +120,7 @@ static void send_empty(struct provider *p, uint16_t type, uint64_t id) {
 
 // Sends the sections ahead of the header, a window at a time.
 static enum window_result send_fragments(struct provider *p, struct trx *trx, uint64_t length, uint32_t *number) {
-    struct iovec sections[4];
+    struct iovec sections[SECTIONS];
     const int section_count = sections_iov(&trx->ws, sections);
     pthread_mutex_lock(&p->feed->lock);
     const uint64_t epoch = p->feed->epoch;
@@ -133,7 +136,7 @@ static enum window_result send_fragments(struct provider *p, struct trx *trx, ui
         frame_header(head, (uint32_t)(sizeof head + bytes), FRAME_WS_FRAGMENT, trx->call.id);
         put_u32(head + FRAME_HEADER_LENGTH, *number);
         put_u32(head + FRAME_HEADER_LENGTH + 4, 0);
-        struct iovec iov[5] = {{.iov_base = head, .iov_len = sizeof head}};
+        struct iovec iov[1 + SECTIONS] = {{.iov_base = head, .iov_len = sizeof head}};
         const int count = 1 + cut_sections(sections, section_count, offset, bytes, iov + 1);
         if (session_send(p, iov, count, NULL) != SEND_OK) {
             return WINDOW_LOST;
@@ -177,7 +180,7 @@ static bool has_outdated_keys(const struct trx *trx, uint32_t flags) {
 
 static enum send_result send_certify(struct provider *p, struct trx *trx, uint32_t flags, uint32_t fragments) {
     uint8_t head[CERTIFY_HEAD];
-    struct iovec iov[5] = {{.iov_base = head, .iov_len = sizeof head}};
+    struct iovec iov[1 + SECTIONS] = {{.iov_base = head, .iov_len = sizeof head}};
     int count = 1;
     uint64_t length = sizeof head;
     if (!fragments) {
@@ -207,7 +210,7 @@ static enum send_result send_certify(struct provider *p, struct trx *trx, uint32
                                      .trx_id = trx->id,
                                      .connection_id = trx->connection_id,
                                      .last_seen = last_seen,
-                                     .previous_seqno = trx->previous_seqno,
+                                     .previous_seqno = trx->previous_seqno > trx->fence ? trx->previous_seqno : trx->fence,
                                      .fragment_count = fragments};
     frame_header(head, (uint32_t)length, FRAME_CERTIFY, trx->call.id);
     put_u64(head + FRAME_HEADER_LENGTH, (uint64_t)progress_released(p, p->session->takes_ddl));
@@ -313,7 +316,7 @@ static wsrep_status_t send_once(struct provider *p, struct trx *trx, uint32_t fl
 static bool add_keys_of_rows(struct provider *p, struct trx *trx, uint32_t *flags) {
     trx->described_after = monitor_reached(&p->apply);
     trx->described_as_of = catalog_changes();
-    return lacking_keys_add(p, &trx->ws, flags, &trx->has_counter_key);
+    return lacking_keys_add(p, &trx->ws, trx->locker ? &trx->locker->locks : NULL, flags, &trx->has_counter_key);
 }
 
 // False: memory ran out.
@@ -336,6 +339,18 @@ static bool add_lacking_keys(struct provider *p, struct trx *trx, uint32_t *flag
     return true;
 }
 
+static wsrep_status_t lacks_memory(struct provider *p, const struct trx *trx) {
+    provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
+    return WSREP_NODE_FAIL;
+}
+
+// What a holder of named locks commits must not come after the work of the next holder.
+static bool keeps_named_locks(struct trx *trx, uint32_t flags) {
+    const bool commits = flags & (WSREP_FLAG_TRX_END | WSREP_FLAG_ISOLATION) && !(flags & WSREP_FLAG_ROLLBACK);
+    trx->fence = WSREP_SEQNO_UNDEFINED;
+    return !commits || !client_provider || named_locks_fence(client_session(), &trx->fence);
+}
+
 wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags) {
     trx->os_thread = os_thread_id();
     trx->sent_bytes = trx->ws.data.length;
@@ -353,8 +368,7 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         guard_cut_local_rows(&trx->ws);
     }
     if (!is_mapped || (lacks_keys && !add_lacking_keys(p, trx, &flags))) {
-        provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
-        return WSREP_NODE_FAIL;
+        return lacks_memory(p, trx);
     }
     if (p->mixed->is_on && !has_plugin() && !mixed_admit(p, &trx->ws, flags)) {
         return WSREP_SIZE_EXCEEDED; // the server takes that for final, and leaves the client the reason
@@ -368,6 +382,10 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
     if (!full_disks_admit(&trx->ws, flags)) {
         return WSREP_SIZE_EXCEEDED;
     }
+    struct lock_attempts attempts;
+    if (!locked_commit_begin(trx, &attempts)) {
+        return lacks_memory(p, trx);
+    }
     trx->call.frame = NULL;
     trx->call.trx = trx;
     wsrep_status_t status;
@@ -379,8 +397,7 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
             return status;
         }
         if (has_outdated_keys(trx, flags) && !add_keys_of_rows(p, trx, &flags)) {
-            provider_log(p, WSREP_LOG_ERROR, "No memory for a write set of %zu bytes", trx->ws.data.length);
-            return WSREP_NODE_FAIL;
+            return lacks_memory(p, trx);
         }
         if (fails_for_foreign_key(trx, flags)) {
             return WSREP_TRX_FAIL; // only after the wait for the DDL, so that a retry can succeed
@@ -388,12 +405,18 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         if (!atomic_load(&p->primary) || !session_await(p)) {
             return atomic_load(&p->inconsistent) ? WSREP_NODE_FAIL : WSREP_CONN_FAIL;
         }
-        status = send_once(p, trx, flags, &again);
+        status = keeps_named_locks(trx, flags) ? locked_commit_prepare(p, trx, &attempts) : WSREP_TRX_FAIL;
+        status = status == WSREP_OK ? send_once(p, trx, flags, &again) : status;
         if (status == WSREP_OK) {
             if (!await_fate(p, trx, flags)) {
                 return client_outcome_unknown(p, trx, flags);
             }
-            again = trx->call.lost && !trx_must_abort(trx); // with a sidecar that was replaced: the next one gets it
+            // A call is lost with a sidecar that was replaced: the next one gets it.
+            again = (trx->call.lost || trx->call.is_outdated) && !trx_must_abort(trx);
+            if (trx->call.is_outdated) {
+                attempts.count++;
+                p->counters->resends++;
+            }
         }
     } while (again);
     if (status != WSREP_OK) {

@@ -65,6 +65,7 @@ static void fill_own(struct provider *p, struct variables *s) {
     variables_int(s, "local_cert_failures", atomic_load(&c->local_cert_failures));
     variables_int(s, "local_replays", atomic_load(&c->local_replays));
     variables_int(s, "causal_reads", atomic_load(&c->causal_reads));
+    variables_any(s, strdup("carillon_resends"), WSREP_VAR_INT64, NULL, (uint64_t)atomic_load(&c->resends));
     variables_int(s, "open_transactions", atomic_load(&p->trxs->count));
     variables_double(s, "cert_deps_distance", ratio(atomic_load(&c->deps_distance), atomic_load(&c->certified)));
     const int64_t applied = (int64_t)atomic_load(&p->apply.leaves);

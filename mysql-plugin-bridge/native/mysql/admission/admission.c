@@ -6,6 +6,8 @@
 #include "base/park.h"
 #include "base/scheduler_role.h"
 #include "base/suspects.h"
+#include "client/sessions.h"
+#include "clients.h"
 #include "confirmation.h"
 #include "dumped_gtids.h"
 #include "engine_choice.h"
@@ -85,7 +87,7 @@ int admission_begin(struct observed *observed, int *error) {
         return 0; // with autocommit=0 the server comes here again behind the first statement
     }
     catch_up(thread);
-    if (*session_value(thread, SESSION_SYNC_WAIT) && provider_sync_wait(node_wsrep(), NULL, -1, NULL) != WSREP_OK) {
+    if (!mysql_clients_begin_transaction(thread)) {
         *error = ER_LOCK_WAIT_TIMEOUT;
     } else if (node_is_stopping()) { // then what it has waited for may have been left unapplied
         *error = ER_UNKNOWN_COM_ERROR;
@@ -412,6 +414,7 @@ int admission_audit(THD *thread, int event_class, const void *event) {
 }
 
 void admission_release(THD *thread) {
+    session_is_released(thread);
     ddl_session_forget_table_globals(thread);
     numbered_rows_forget(thread);
     preparers_leave();

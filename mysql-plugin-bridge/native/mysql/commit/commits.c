@@ -6,6 +6,7 @@
 #include "base/park.h"
 #include "catalog.h"
 #include "changes.h"
+#include "client/row_hooks.h"
 #include "commit_list.h"
 #include "commit_order.h"
 #include "ddl_outcome.h"
@@ -152,6 +153,8 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     THD *thread = server.current_thread();
     struct trx *trx = commit->trx;
     struct changes changes = {.keys.ws = &trx->ws, .spills = node_provider()->spills};
+    struct client *locker = row_hooks_locker(thread);
+    changes.keys.locks = locker ? &locker->locks : NULL;
     if (trx->has_mixed_keys) {
         changes.keys.is_mixed = true;
         changes.keys.lane = (uint8_t)membership_now().index;
@@ -176,6 +179,7 @@ static bool certify(struct commit *commit, const struct observed *observed) {
                            (changes.keys.has_unchecked_child ? WSREP_FLAG_IMPLICIT_DEPS : 0);
     commit->is_definition = changes.is_definition;
     commit->has_unsent_statement = changes.has_unsent_statement;
+    trx->locker = changes.is_definition || changes.is_maintenance ? NULL : locker;
     changes_free(&changes);
     if (!goes) {
         return false;
@@ -199,6 +203,9 @@ static bool certify(struct commit *commit, const struct observed *observed) {
     wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
     const wsrep_status_t status = provider_certify(node_wsrep(), commit->thread_id, &handle, flags, NULL);
     unprotected_commits -= is_unprotected;
+    if (locker) {
+        client_forget_locks(locker); // under LOCK TABLES nothing else shows where its next transaction begins
+    }
     if (status != WSREP_OK) {
         commits_take(commit->thread_id);
         explain(status, commit->thread_id);

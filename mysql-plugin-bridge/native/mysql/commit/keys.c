@@ -4,6 +4,7 @@
 #include "keys.h"
 
 #include "sql/statement.h"
+#include "write_set/lock_keys.h"
 #include "write_set/mixed.h"
 
 #include <string.h>
@@ -71,6 +72,7 @@ static void add_cascade(struct keys *keys, const struct table *table) {
     add_each(keys, &table->cascaded_parents, WSREP_KEY_EXCLUSIVE);
     for (const char *database = NULL, *name = NULL; names_next(&table->cascaded, &database, &name);) {
         add_use(keys, database, name);
+        keys->failed |= !lock_keys_mark_unknown_changes(keys->ws, database, name);
         if (keys->is_mixed) {
             add_lane(keys, database, name); // MariaDB's writers do not refer to a parent that stays the same
         }

@@ -9,7 +9,7 @@
 
 #include <sys/socket.h>
 
-enum { AUDIT_CONNECTION = 1, AUDIT_LOGIN_ENDS = 1, AUDIT_USER_CHANGED = 4, AUDIT_LOGIN_BEGINS = 8 };
+enum { AUDIT_CONNECTION = 1, AUDIT_LOGIN_ENDS = 1, AUDIT_DISCONNECTS = 2, AUDIT_USER_CHANGED = 4, AUDIT_LOGIN_BEGINS = 8 };
 
 struct audit_connection {
     int subclass;

@@ -9,6 +9,7 @@
 #include "event_runs.h"
 #include "keyring.h"
 #include "membership.h"
+#include "mysql/admission/clients.h"
 #include "mysql/admission/other_engines.h"
 #include "mysql/apply/apply.h"
 #include "mysql/apply/lock_watch.h"
@@ -74,6 +75,7 @@ static bool start_provider(struct sql *sql) {
     if (ok) {
         node_set_provider(provider_of(node_wsrep()));
         settings_show_options();
+        mysql_clients_start();
     } else {
         node_fail("it has no sidecar, for the reason above");
     }

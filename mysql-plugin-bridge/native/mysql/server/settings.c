@@ -27,13 +27,13 @@ long long settings_truth_of(struct assigned *value) {
     return number;
 }
 
-#define OF_SESSION(name, flags, most, comment)                                                                                             \
-    { {VARIABLE_NUMBER | VARIABLE_OF_SESSION | (flags), name, comment, NULL, NULL}, -1, 0, 0, most, 0, NULL }
+#define OF_SESSION(name, flags, first, most, comment)                                                                                        \
+    { {VARIABLE_NUMBER | VARIABLE_OF_SESSION | (flags), name, comment, NULL, NULL}, -1, first, 0, most, 0, NULL }
 
-#define REMEMBERED(name) OF_SESSION(name, VARIABLE_HIDDEN | VARIABLE_NO_OPTION, UINT64_MAX, "")
+#define REMEMBERED(name) OF_SESSION(name, VARIABLE_HIDDEN | VARIABLE_NO_OPTION, 0, UINT64_MAX, "")
 
 struct session_variable session_variables[SESSION_VALUES] = {
-    [SESSION_SYNC_WAIT] = OF_SESSION("sync_wait", 0, 15, "Not 0: a transaction first waits for all that was committed on any node"),
+    [SESSION_SYNC_WAIT] = OF_SESSION("sync_wait", 0, 7, 15, "0: a statement does not wait for what was committed on other nodes"),
     [SESSION_BEGAN_AT] = REMEMBERED("began_at"),
     [SESSION_CATCHES_UP_TO] = REMEMBERED("catches_up_to"),
     [SESSION_SAW_EMPTY_TABLE_AT] = REMEMBERED("saw_empty_table_at"),

@@ -100,3 +100,7 @@ static bool is_named(int command, const char *name) {
 bool command_locks_tables(int command) { return is_named(command, "lock_tables"); }
 
 bool command_unlocks_tables(int command) { return is_named(command, "unlock_tables") || is_named(command, "begin"); }
+
+bool command_unlocks_server(int command) { return is_named(command, "unlock_tables") || is_named(command, "unlock_instance"); }
+
+bool command_begins_transaction(int command) { return is_named(command, "begin"); }

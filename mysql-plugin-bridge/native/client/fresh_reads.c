@@ -1,0 +1,126 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: GPL-2.0-or-later
+
+#include "fresh_reads.h"
+
+#include "base/frames.h"
+#include "base/park.h"
+#include "order/passing.h"
+#include "session/read_lease.h"
+#include "sql/reading.h"
+#include "waits.h"
+
+#define LOGIN_PATIENCE SECOND
+// What is in the log under a lease may never become stable. After this time the group is asked.
+#define LEASE_PATIENCE (200 * MS)
+
+static _Thread_local enum { UNJUDGED, EXEMPT, FRESH } statement_is;
+static _Atomic uint64_t account_changes;
+
+// Other write sets pass a long DDL statement, so the seqnos do not show whether its client has its answer. The sidecar tells that in a
+// frame, which a lease does not wait for.
+static bool is_leased(struct provider *p, int64_t now, int64_t *seqno) {
+    return p->primary && read_lease_holds(now, seqno) && p->passing->open == PASSING_NONE_OPEN;
+}
+
+static bool is_fresh(struct provider *p, int64_t now) {
+    int64_t seqno = 0;
+    return is_leased(p, now, &seqno) && seqno <= monitor_reached(&p->apply) && seqno < p->lost && p->passing->open == PASSING_NONE_OPEN;
+}
+
+static enum wait_end await_fresh(struct provider *p, void *session, int64_t now, int64_t patience) {
+    const int64_t deadline = now + patience;
+    int64_t seqno = 0;
+    if (is_leased(p, now, &seqno)) {
+        const enum wait_end end = await_appliers(p, session, seqno, patience < LEASE_PATIENCE ? deadline : now + LEASE_PATIENCE);
+        if (end != WAIT_TIMED_OUT && (end != WAIT_OVER || p->passing->open == PASSING_NONE_OPEN)) {
+            return end;
+        }
+    }
+    struct frame_out frame;
+    frame_begin(&frame, FRAME_SYNC_POINT, 0);
+    wsrep_status_t status = WSREP_OK;
+    enum wait_end end = await_sidecar(p, session, &frame, deadline, &status, &seqno);
+    if (end == WAIT_OVER) {
+        end = status == WSREP_OK ? await_appliers(p, session, seqno, deadline) : WAIT_CUT_OFF;
+    }
+    return end == WAIT_OVER && !passing_await(p->passing, DDL_WAIT_TO_READ, seqno, deadline) ? WAIT_TIMED_OUT : end;
+}
+
+// The node has all that was committed before the session's login.
+static enum wait_end confirm_login(void *session) {
+    struct client *client = client_find(session);
+    if (!client || !client->is_login_unconfirmed) {
+        return WAIT_OVER;
+    }
+    if (client->accounts_at_login != account_changes) {
+        return WAIT_OUTDATED_LOGIN;
+    }
+    client->is_login_unconfirmed = false;
+    return WAIT_OVER;
+}
+
+// An applier that needs a table of LOCK TABLES waits until the client unlocks it.
+static bool must_be_fresh(void *session) {
+    return client_server->kind_of(session) == RUN_BY_CLIENT && !client_has_locked_tables(session) &&
+           !client_server->may_stop_appliers(session);
+}
+
+enum wait_end fresh_statement_reads(void *session) {
+    struct provider *p = client_provider;
+    if (statement_is == FRESH || !p || !must_be_fresh(session)) {
+        return WAIT_OVER;
+    }
+    const int64_t now = now_ns();
+    read_lease_renew(p, now);
+    enum wait_end end = await_fresh(p, session, now, p->options.causal_read_timeout);
+    if (end == WAIT_IN_THE_WAY && client_server->may_stop_appliers(session)) {
+        return WAIT_OVER; // the server has only just shown that
+    }
+    end = end == WAIT_OVER ? confirm_login(session) : end;
+    statement_is = end == WAIT_OVER ? FRESH : statement_is;
+    return end;
+}
+
+bool fresh_statement_begins(void *session, const struct statement *statement) {
+    struct provider *p = client_provider;
+    if (statement_is == FRESH || !p || !client_server->wants_fresh_reads(session)) {
+        return true;
+    }
+    const int64_t now = now_ns();
+    enum wait_end end = WAIT_OVER;
+    if (!read_lease_is_due(now) && is_fresh(p, now)) { // as for nearly all statements under load, whose text is then not read
+        statement_is = FRESH;
+        end = confirm_login(session);
+    } else {
+        const enum reading reading = statement_reading(statement);
+        statement_is = reading == READS_IN_TURN ? FRESH : reading == READS_NOTHING ? EXEMPT : UNJUDGED;
+        end = reading == READS_DATA ? fresh_statement_reads(session) : WAIT_OVER;
+    }
+    if (end == WAIT_CUT_OFF) {
+        return true; // the server knows which statements may run then, and those fail at their first table
+    }
+    if (end != WAIT_OVER) {
+        statement_is = FRESH; // so that it waits no more
+        client_server->fail(session, end);
+    }
+    return end == WAIT_OVER;
+}
+
+bool fresh_statement_is_exempt(void) { return statement_is == EXEMPT; }
+
+void fresh_statement_ends(void) { statement_is = UNJUDGED; }
+
+// It asks for no lease: load balancers log in all the time, and the other nodes would take that for readers.
+void fresh_login_begins(void *session) {
+    struct provider *p = client_provider;
+    struct client *client = p ? client_of(session) : NULL;
+    if (client) {
+        client->has_logged_in = true;
+        client->is_login_unconfirmed =
+            client_server->wants_fresh_reads(session) && await_fresh(p, session, now_ns(), LOGIN_PATIENCE) != WAIT_OVER;
+        client->accounts_at_login = account_changes;
+    }
+}
+
+void fresh_note_account_change(void) { account_changes++; }
