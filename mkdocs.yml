@@ -76,6 +76,7 @@ nav:
       - Digests of DDL: internals/digests.md
       - Long DDL: internals/long-ddl.md
       - Sequences: internals/sequences.md
+      - Fresh reads and locks: internals/locks.md
       - Generated keys: internals/generated-keys.md
       - Events: internals/events.md
       - Stalls: internals/stalls.md
