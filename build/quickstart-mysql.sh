@@ -62,7 +62,7 @@ admit_endpoints() {
     [ "$EUID" = 0 ] || statements="create user if not exists '$caller'@localhost; grant all on *.* to '$caller'@localhost with grant option"
     sql 1 "$statements" >/dev/null || die "node 1 refused the account of the endpoints"
     for i in "${nodes[@]}"; do
-        sql "$i" "set session wsrep_sync_wait = 1; select count(*) from quickstart.visits" >/dev/null || die "node $i refused a read"
+        sql "$i" "select count(*) from quickstart.visits" >/dev/null || die "node $i refused a read"
     done
 }
 

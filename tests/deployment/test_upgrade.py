@@ -30,6 +30,8 @@ CONFLICTS = {1213, 1205, 1020}
 PATIENCE_S = 180
 NUMBERS = itertools.count(1)
 CLIENTS = 4
+OPTIONS = f'{PATIENT_RING};carillon.sidecar_grace=PT30S'
+FORMER_PROTOCOL = 'carillon.protocol=6'
 # What the next version says when it hears its new message, or the new field of an old one.
 NEWS = re.compile(r'Upgrade test: protocol \d+, new (message|field)')
 # What a member says that cannot read another's message.
@@ -128,11 +130,11 @@ class Roll:
             until(lambda: int(self.cluster.status(node, 'wsrep_cluster_conf_id')) >= view + 2, f'n{node} has left and joined', PATIENCE_S)
         assert Path(f'/proc/{self.status(node)["pid"]}/exe').resolve().is_relative_to(dist)
 
-    def replace_provider(self, node, dist):
+    def replace_provider(self, node, dist, option=''):
         if IS_MYSQL:
-            self.cluster.own[node] = {'plugin_dir': f'{dist}/lib'}
+            self.cluster.own[node] = {'plugin_dir': f'{dist}/lib', 'wsrep_provider_options': option}
         else:
-            self.cluster.settings['PROVIDER'] = f'{dist}/lib/libcarillon.so'
+            self.cluster.settings.update(PROVIDER=f'{dist}/lib/libcarillon.so', OPTS=f'{OPTIONS};{option}')
         with load(self.cluster, self.endpoints, disconnected=(True, node)):
             rig.endpoints.drain(self.cluster, node)
             self.cluster.stop(node)
@@ -161,24 +163,38 @@ class Roll:
                 self.cluster.sql(node, f'alter table {table} add unique (v)')
         self.cluster.require_equal('an')
 
-    def to(self, dist):
-        for node in self.cluster.nodes:
+    def to(self, dist, nodes):
+        for node in nodes:
             for replace in (self.replace_sidecar, self.replace_provider, self.replace_endpoint):
                 replace(node, dist)
                 self.change_schema()
 
+    def problems(self):
+        return json.dumps(observers.overview(self.cluster.http(1))['problems'])
+
 
 def test_cluster_rolls_from_the_last_release_and_back(place, released):
     built = staged(f'{ROOT}/dist', f'{place}/built')
-    settings = {**rig.endpoints.options_of_servers(place), 'HTTP': 'yes', 'OPTS': f'{PATIENT_RING};carillon.sidecar_grace=PT30S'}
+    settings = {**rig.endpoints.options_of_servers(place), 'HTTP': 'yes', 'OPTS': OPTIONS}
     with services(place, **settings) as nodes, rig.endpoints.endpoints(nodes.cluster) as endpoints:
         cluster, roll = nodes.cluster, Roll(nodes, endpoints)
         create_tables(cluster)
         snapshots = [cluster.snapshots(node) for node in cluster.nodes]
         former = roll.protocol()
-        roll.to(built)
-        assert roll.protocol() >= former
-        roll.to(released)
+        roll.to(built, (1, 2))
+        until(lambda: 'locks do not hold between nodes' in roll.problems(), 'status says what does not hold yet')
+        roll.replace_sidecar(3, built)
+        until(lambda: 'still runs the provider of release 1.0.0' in roll.problems(), 'status names the former provider')
+        roll.change_schema()
+        for replace in (roll.replace_provider, roll.replace_endpoint):
+            replace(3, built)
+            roll.change_schema()
+        assert roll.protocol() > former
+        until(lambda: 'lock' not in roll.problems(), 'status says that all holds')
+        roll.replace_provider(3, built, FORMER_PROTOCOL)
+        roll.to(released, (1, 2))
+        roll.replace_provider(3, built)
+        roll.to(released, (3,))
         assert roll.protocol() == former
         assert [cluster.snapshots(node) for node in cluster.nodes] == snapshots
 
@@ -215,18 +231,19 @@ def test_new_messages_are_sent_only_while_all_members_know_them(place, released,
         cluster.up()
         create_tables(cluster)
         snapshots = [cluster.snapshots(node) for node in cluster.nodes]
-        for dist in (following, released):
-            for node in cluster.nodes:
-                with load(cluster, disconnected=(True, node), clients_of_each_server=CLIENTS):
-                    before = log_positions(cluster)
-                    cluster.stop(node)
-                    cluster.settings['PROVIDER'] = f'{dist}/lib/libcarillon.so'
-                    cluster.start(node)
-                    cluster.await_healthy()
-                    if (dist, node) == (following, cluster.nodes[-1]):
-                        await_news(cluster, before)
-                    else:
-                        require_no_news(cluster)
+        steps = [*((following, node, '') for node in cluster.nodes), (following, 3, FORMER_PROTOCOL),
+                 *((released, node, '') for node in cluster.nodes)]
+        for dist, node, option in steps:
+            with load(cluster, disconnected=(True, node), clients_of_each_server=CLIENTS):
+                before = log_positions(cluster)
+                cluster.stop(node)
+                cluster.settings.update(PROVIDER=f'{dist}/lib/libcarillon.so', OPTS=option)
+                cluster.start(node)
+                cluster.await_healthy()
+                if (dist, node, option) == (following, 3, ''):
+                    await_news(cluster, before)
+                else:
+                    require_no_news(cluster)
             cluster.require_equal('an')
         assert [cluster.snapshots(node) for node in cluster.nodes] == snapshots
     finally:
@@ -246,7 +263,6 @@ class Writer(threading.Thread):
         row = 0
         try:
             with self.connection.cursor() as cursor:
-                cursor.execute('set session wsrep_sync_wait = 1')
                 while not self.done.is_set():
                     row += 1
                     self.execute(cursor, f'insert into answers values ({self.number}, {row})')

@@ -25,7 +25,7 @@ def await_applier_at(cluster, point):
 @pytest.mark.full
 def test_client_loses_its_connection_when_its_replay_fails(cluster):
     cluster.sql(1, 'create database shop', 'create table shop.item (id int primary key, n int)',
-                'insert into shop.item values (1, 0), (2, 0)')
+                'create table shop.note (item int primary key references item (id))', 'insert into shop.item values (1, 0), (2, 0)')
     cluster.drained(2)
     # Both nodes lose the row that the replay needs, so no server has the transaction.
     cluster.option(2, 'dbug', f'd,{BEFORE_APPLYING}')
@@ -34,7 +34,7 @@ def test_client_loses_its_connection_when_its_replay_fails(cluster):
     cluster.option(2, 'dbug', f'd,{BEFORE_COMMITTING}')
     sent = status(cluster, 'wsrep_replicated')
     with ThreadPoolExecutor(1) as client:
-        answer = client.submit(cluster.sql, 2, 'set wsrep_sync_wait = 0', 'begin', 'select * from shop.item where id = 1 for update',
+        answer = client.submit(cluster.sql, 2, 'set wsrep_sync_wait = 0', 'begin', 'insert into shop.note values (1)',
                                'update shop.item set n = 2 where id = 2', 'commit')
         until(lambda: status(cluster, 'wsrep_replicated') != sent, 'the write set is ordered')
         cluster.option(2, 'signal', BEFORE_APPLYING)

@@ -546,8 +546,9 @@ def test_row_that_is_ordered_just_before_a_default_of_a_node_withdraws_the_state
 def test_replay_computes_in_the_time_zone_of_its_session(nodes):
     replays = int(nodes.status(1, 'wsrep_local_replays'))
     with session(nodes) as run, ThreadPoolExecutor(1) as thread:
-        run(f'{ROWS}; create table d (id int primary key, at timestamp, day date as (date(at)) stored, note text unique)')
-        run("set time_zone = '+13:00'; begin; select * from t for update; insert into d (id, at) values (1, '2024-01-02 00:30')")
+        run(f'{ROWS}; create table d (id int primary key, at timestamp, day date as (date(at)) stored, note text unique, '
+            'foreign key (id) references t (id))')
+        run("set time_zone = '+13:00'; begin; insert into d (id, at) values (1, '2024-01-02 00:30')")
         with behind_a_write_of_n2(nodes, 'update shop.t set n = 7') as await_statement:
             commit = thread.submit(run, 'commit')
             await_statement()

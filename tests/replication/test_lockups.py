@@ -81,8 +81,9 @@ def insert_under_lock(cluster: Cluster, row: int) -> int:
 
 
 @pytest.mark.full
-@on()
+@on(OPTS='carillon.protocol=6')
 def test_holder_that_commits_behind_a_replay_gives_way(cluster: Cluster) -> None:
+    """In a later protocol the first holder fails by its probe, and is not replayed."""
     cluster.sql(1, 'create database d', 'create table d.t (id int primary key)')
     cluster.drained(2)
     with ThreadPoolExecutor() as pool, cluster.connect(2) as session, session.cursor() as first:

@@ -35,16 +35,19 @@ public record ServerNotices(String interruptedAlter, Map<String, String> protect
     }
 
     static ServerNotices read(final FrameReader frame) throws FrameFormatException {
-        final ServerNotices notices = new ServerNotices(frame.str(), protections(frame.str().lines().toList()),
-            constant(Replica.values(), frame.u8()), constant(Lock.values(), frame.u8()), frame.u32(), stall(frame));
+        final String interruptedAlter = frame.str();
+        final Map<String, String> protectionsOff = protections(frame.str().lines().toList());
+        final Replica replica = constant(Replica.values(), frame.u8());
+        final Lock lock = constant(Lock.values(), frame.u8());
+        final long lockHolder = frame.u32();
+        if (frame.remaining() == 0) {
+            protectionsOff.put("row_locks", "The server still runs the provider of release 1.0.0. So its reads can be stale, and no lock"
+                + " holds between it and other nodes. Restart the server.");
+            return new ServerNotices(interruptedAlter, protectionsOff, replica, lock, lockHolder, Stall.NONE);
+        }
+        final Stall stall = new Stall(constant(Stall.Kind.values(), frame.u8()), frame.u32(), frame.u32(), frame.str());
         frame.end();
-        return notices;
-    }
-
-    /** The frame of a provider of release 1.0.0 ends before it. */
-    private static Stall stall(final FrameReader frame) throws FrameFormatException {
-        return frame.remaining() == 0 ? Stall.NONE
-            : new Stall(constant(Stall.Kind.values(), frame.u8()), frame.u32(), frame.u32(), frame.str());
+        return new ServerNotices(interruptedAlter, protectionsOff, replica, lock, lockHolder, stall);
     }
 
     private static Map<String, String> protections(final List<String> lines) throws FrameFormatException {

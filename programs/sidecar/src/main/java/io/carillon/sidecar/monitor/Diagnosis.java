@@ -4,6 +4,7 @@
 package io.carillon.sidecar.monitor;
 
 import io.carillon.certification.log.DiskSpace;
+import io.carillon.group.ProtocolRange;
 import io.carillon.replicator.loss.LossReport;
 import io.carillon.service.process.ShellWord;
 import io.carillon.sidecar.admin.NodeSample;
@@ -235,7 +236,9 @@ final class Diagnosis {
         final List<String> older = sample.status().protocolHeldBy();
         if (sample.isPrimary() && !older.isEmpty()) {
             add(Level.NOTE, "old-version", "", "The members speak protocol " + sample.status().protocol() + ", because these have an older"
-                + " version of Carillon: " + String.join(", ", older) + ".", "Upgrade them, one after the other.", "");
+                + " version of Carillon: " + String.join(", ", older) + ".", "Upgrade them, one after the other."
+                    + (sample.status().protocol() >= ProtocolRange.ONE_SERVER ? ""
+                        : " Until the last one is upgraded, locks do not hold between nodes, and reads on those members can be stale."), "");
         }
     }
 }
