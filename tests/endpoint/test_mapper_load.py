@@ -81,4 +81,7 @@ def test_mappers_hardly_notice(faults, fault, error_share_max):
     print(f'{ledger.errors.total()} of {ledger.requests.total()} requests saw an error; {len(ledger.purchases)} purchases were committed')
     print(*(f'{count:8}  {error}' for error, count in ledger.errors.most_common()), logged_causes(faults.endpoints), sep='\n')
     check_tables(faults.cluster, ledger)
-    assert ledger.errors.total() <= error_share_max * ledger.requests.total()
+    # Django buys under FOR UPDATE, so a kill costs each of its clients at most one more error: that of the lost lock.
+    lost_locks = sum(count for error, count in ledger.errors.items() if error.startswith('Django: error 1213'))
+    assert lost_locks <= (FAULTS * CLIENTS // 2 if fault is kill else 0)
+    assert ledger.errors.total() - lost_locks <= error_share_max * ledger.requests.total()

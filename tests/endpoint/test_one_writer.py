@@ -216,7 +216,7 @@ def long(*values):
     return pytest.param(*values, marks=pytest.mark.long)
 
 
-# A client whose transaction is open when the term ends reads another count in its replay, and gets an error.
+# A client whose transaction is open when the term ends has lost its lock, and gets an error.
 @pytest.mark.parametrize(('cause', 'errors'), [
     (drained, 0), (read_only, 0), (rejecting, CLIENTS), (killed, CLIENTS), long(server_hangs, CLIENTS), long(endpoint_hangs, CLIENTS),
     long(sidecar_hangs, CLIENTS), long(cut_off, 2 * CLIENTS)])
@@ -241,7 +241,7 @@ def test_row_lock_and_commits_hold_for_all_clients(shop, cause, errors):
 
 def test_open_transaction_is_replayed_and_lock_holder_ends(shop):
     with shop.connect(shop.others[0]) as buyer, shop.connect(shop.beside_writer) as holder, shop.connect(shop.others[1]) as rival:
-        sql(buyer, 'begin', 'select id from counter for update', 'insert into ticket values (1, 0)')
+        sql(buyer, 'begin', 'update counter set id = 1', 'insert into ticket values (1, 0)')
         assert sql(holder, "select get_lock('job', 0)") == 1
         with drained(shop):
             assert sql(rival, "select get_lock('job', 0)") == 1
@@ -294,12 +294,13 @@ def test_transactions_that_only_read_finish_on_a_drained_writer(shop):
                                      ('begin', 'select count(*) from ticket', 'select id from counter lock in share mode')],
                          ids=['serializable', 'serializable-session', 'locking'])
 @pytest.mark.long
-def test_reader_takes_its_locks_to_the_next_writer(shop, reading):
+def test_reader_learns_that_its_locks_are_lost(shop, reading):
     with shop.connect(shop.others[1]) as reader:
         sql(reader, *reading)
         with handed_over(shop) as client:
+            assert sql(client, 'select id from counter for update nowait') == 1
+            assert error_of(reader, 'commit') == DEADLOCK
             assert sql(reader, 'select @@wsrep_node_name') != f'n{shop.writer}'
-            assert error_of(client, 'select id from counter for update nowait') == (3572 if IS_MYSQL else 1205)
 
 
 @pytest.mark.parametrize('sign_of_life', [lambda holder: holder.ping(reconnect=False), lambda holder: sql(holder, 'select row_count()')],

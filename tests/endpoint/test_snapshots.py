@@ -58,10 +58,8 @@ EVERY_FAULT = {
     'a consistent snapshot': Story(REFUSED, before=('start transaction /*!40100 with consistent snapshot */',)),
     'autocommit off': Story(REFUSED, before=('set autocommit = 0', FIX)),
     'no snapshot yet': Story(NEW, before=('begin', 'select 1')),
-    'only a locking read': Story(NEW, before=HAS_LOCKED),
+    'only a locking read': Story(REFUSED, before=HAS_LOCKED),  # its lock is lost
 }
-# A client that has lost the locks of a read to another transaction is told so.
-CONFLICT = {**EVERY_FAULT, 'only a locking read': Story(REFUSED, before=HAS_LOCKED)}
 KILL = {
     **EVERY_FAULT,
     'nothing has changed': Story(OLD, others=()),
@@ -74,7 +72,7 @@ KILL = {
     'repeatable read for once': Story(REFUSED, before=(
         f'set session {COMMITTED}', 'set transaction isolation level repeatable read', *BEGIN)),
     'read committed from the next transaction on': Story(REFUSED, (f'set session {COMMITTED}', ALL)),
-    'serializable': Story(NEW, before=(
+    'serializable': Story(REFUSED, before=(
         'do 1' if IS_MYSQL else 'set innodb_snapshot_isolation = off', 'set session transaction isolation level serializable', *BEGIN)),
     'a locking read': Story(NEW, f'{ALL} for update'),
     'a subquery of a locking read': Story(REFUSED, f'select ({FIRST}) from common.a for update'),
@@ -245,7 +243,7 @@ def conflict(running):
 
 
 def test_snapshot_holds_after_a_conflict(running):
-    assert outcomes(CONFLICT, running, lambda: conflict(running), writes=True) == expected(CONFLICT)
+    assert outcomes(EVERY_FAULT, running, lambda: conflict(running), writes=True) == expected(EVERY_FAULT)
     assert running[0].cluster.sql(present_writer(running), 'select count(*) from common.own where v >= 100') == ((0,),)
 
 

@@ -105,7 +105,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
     void begin() {
         final ServerConnection first = server();
         first.ready(credentials.login.capabilities() | Capability.SESSION_TRACK, this);
-        state.beginTracking(first, intake::proceed);
+        state.beginTracking(first, route.isOfReadPort(), intake::proceed);
         sessions.opened(this);
     }
 
@@ -619,7 +619,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Server
                 state.forgetSchema();
                 change.admit(this);
             }
-            state.beginTracking(server(), intake::proceed);
+            state.beginTracking(server(), route.isOfReadPort(), intake::proceed);
         }
     }
 

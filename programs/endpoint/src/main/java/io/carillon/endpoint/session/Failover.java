@@ -190,6 +190,8 @@ final class Failover implements ServerChange.Outcome, TransactionReplay.Outcome 
     private void replay() {
         if (session.journal().isEmpty()) {
             goOn();
+        } else if (LockingReads.wereAnswered(session)) {
+            differs(LockingReads.LOST);
         } else {
             new TransactionReplay(session, turn, this).afterFailover();
         }

@@ -5,9 +5,6 @@ package io.carillon.endpoint.session;
 
 import io.carillon.endpoint.command.Command;
 import io.carillon.endpoint.command.TransactionJournal;
-import io.carillon.endpoint.protocol.ErrorPacket;
-import io.carillon.endpoint.sql.SqlLocking;
-import io.carillon.endpoint.sql.SqlText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +33,13 @@ final class Repetition implements TransactionReplay.Outcome {
         final int turn = session.hold(SessionPhase.REPLAYING);
         session.repeating(List.of(refused));
         session.programs().beforeReplay(refused, ofPrograms -> {
-            if (session.isTurn(turn) && ofPrograms == null) {
+            if (!session.isTurn(turn)) {
+                return;
+            }
+            if (ofPrograms == null && !hasLostItsLocks()) {
                 new TransactionReplay(session, turn, this).afterConflict(refused.attempts);
-            } else if (session.isTurn(turn)) {
-                giveUp(ofPrograms);
+            } else {
+                giveUp(ofPrograms == null ? LockingReads.LOST : ofPrograms);
                 session.resume();
             }
         });
@@ -52,22 +52,12 @@ final class Repetition implements TransactionReplay.Outcome {
             : session.state().obstacleToReplay() != null ? session.state().obstacleToReplay()
             : refused.isDefinition() ? "DDL, which may have run nevertheless"
             : session.journal().obstacle() != null ? session.journal().obstacle()
-            : hasLostItsLocks() ? "it has lost the locks of a read"
             : TransactionJournal.obstacle(refused);
     }
 
-    /**
-     * With one writer, a client that has asked for row locks relies on them as on one server, and a deadlock has just given them to its
-     * rival. After a replay the client would go on as if it had held them throughout. A client that commits needs them no longer.
-     */
+    /** With several writers, row locks make no client of another node wait, so no client can rely on them beyond its rows. */
     private boolean hasLostItsLocks() {
-        return refused.errorCode == ErrorPacket.DEADLOCK && session.sessions().settings().oneWriter() && !session.mayCommit(refused)
-            && session.journal().commands().stream().anyMatch(this::isAnsweredLockingRead);
-    }
-
-    private boolean isAnsweredLockingRead(final Command command) {
-        final SqlText text = command.isStatement() && command.errorCode == 0 ? session.sender().sqlText(command) : null;
-        return text != null && SqlLocking.asksForLocks(text);
+        return session.sessions().settings().oneWriter() && LockingReads.wereAnswered(session);
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.login.ServerLogin;
 import io.carillon.endpoint.protocol.CommandType;
-import io.carillon.endpoint.sql.SqlFacts;
 import io.carillon.endpoint.sql.SqlTraits;
 import io.carillon.wsrep.ClusterMember;
 import io.carillon.wsrep.ClusterView;
@@ -21,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides between two transactions which server a session uses: the writer, or for what is declared read-only the one beside this endpoint.
- * {@link WriterAdmission} says when the writer may be used. A session logs in at the next writer while a drained one still works.
+ * {@link WriterStatements} never run there. {@link WriterAdmission} says when the writer may be used. A session logs in at the next writer
+ * while a drained one still works.
  *
  * <p><b>Threading:</b> the client's event loop.
  */
@@ -30,8 +30,6 @@ final class SessionRoute {
     private static final long LAG_MS = 50;
     /** By then nobody asks for what the last statement left at its server, such as warnings. Also the pause after a move that failed. */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(1);
-    /** What runs at the writer even if it is declared read-only. */
-    private static final long FOR_WRITER = SqlTraits.NAMED_LOCK | SqlTraits.NAMED_UNLOCK | SqlFacts.MAY_ASK_ANY_LASTVAL;
 
     private final ClientSession session;
     private final ClientSessions sessions;
@@ -45,6 +43,8 @@ final class SessionRoute {
     /** The first command that waits has had its detour. */
     private boolean hasChosen;
     private boolean needsWriter;
+    /** A transaction has left the server for reads in its midst. If that ends in error 1213, the client's retry must not do the same. */
+    private boolean retriesAtWriter;
     private boolean isLookDue;
     private long movesFromNs = System.nanoTime();
     /** Whose login another server has denied. */
@@ -73,6 +73,10 @@ final class SessionRoute {
         return isReading;
     }
 
+    boolean isOfReadPort() {
+        return isOfReadPort;
+    }
+
     /** Tells whether the command that waits must not run at the present server. */
     boolean needsWriter() {
         return needsWriter;
@@ -98,16 +102,19 @@ final class SessionRoute {
 
     /** What has to happen first, while {@code command} waits; null: it goes to {@code present}. */
     @Nullable Runnable detour(final Command command, final @Nullable PreparedStatement statement, final ServerConnection present) {
-        final Runnable move = hasChosen ? null : move(command, present);
+        final Runnable move = hasChosen ? null : move(command, statement, present);
         return move != null ? move : admission.detour(command, statement, present);
     }
 
-    private @Nullable Runnable move(final Command command, final ServerConnection present) {
+    private @Nullable Runnable move(final Command command, final @Nullable PreparedStatement statement, final ServerConnection present) {
         if (session.isInTransaction()) {
-            return isReading && command.has(FOR_WRITER) ? toWriterWithin(present) : null;
+            retriesAtWriter &= !command.has(SqlTraits.COMMIT);
+            return isReading && WriterStatements.includes(session, command, statement) ? toWriterWithin(present) : null;
         }
-        final boolean isNeutral = isNeutral(command);
-        final boolean reads = isNeutral ? isReading : isDeclaredRead(command);
+        final boolean isNeutral = isNeutral(command) && !(isReading && WriterStatements.includes(session, command, statement));
+        final boolean reads = isNeutral ? isReading
+            : isDeclaredRead(command) && !retriesAtWriter && !WriterStatements.includes(session, command, statement);
+        retriesAtWriter &= isNeutral || !command.isStatement();
         final boolean staysAnyway = !isMisplaced && !sessions.settings().movesAlways() && (isNeutral || !reads && !isReading);
         if (staysAnyway) {
             return null;
@@ -142,8 +149,8 @@ final class SessionRoute {
     }
 
     boolean isDeclaredRead(final Command command) {
-        if (command.has(FOR_WRITER | SqlTraits.BEGIN_READ_ONLY)) {
-            return !command.has(FOR_WRITER);
+        if (command.has(SqlTraits.BEGIN_READ_ONLY)) {
+            return true;
         }
         final String next = session.state().characteristics();
         return (isOfReadPort || session.state().isReadOnly() || next.contains("READ ONLY")) && !next.contains("READ WRITE")
@@ -161,7 +168,8 @@ final class SessionRoute {
         if (present.isAt(sessions.writer(sessions.cluster().view())) || !session.pinned().isEmpty()) {
             return null;
         }
-        return () -> present.end("a named lock or dynamic SQL needs the writer");
+        retriesAtWriter = true;
+        return () -> present.end("a statement that may write or lock needs the writer");
     }
 
     private void chooseLater(final CompletableFuture<Boolean> hasAll, final Command command, final ServerConnection present) {
@@ -184,12 +192,12 @@ final class SessionRoute {
         isReading = reads;
         hasRead |= reads;
         if (sessions.settings().movesAlways()) {
-            forced = command.has(FOR_WRITER) ? null
+            forced = command.has(WriterStatements.OF_WRITER) ? null
                 : sessions.cluster().view().members().stream().filter(member -> !present.isAt(member)).findFirst().orElse(null);
         }
         final ClusterMember target = target(sessions.cluster().view());
         isMisplaced = !present.isAt(target);
-        needsWriter = isMisplaced && command.has(FOR_WRITER);
+        needsWriter = isMisplaced && command.has(WriterStatements.OF_WRITER);
         if (needsWriter || sessions.settings().movesAlways() || isMisplaced && mayTry() && (alternates || spare.isAt(target))) {
             return () -> {
                 hasChosen = true;

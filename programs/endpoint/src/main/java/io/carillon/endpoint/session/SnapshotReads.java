@@ -118,6 +118,6 @@ final class SnapshotReads {
         // A view may lock the rows that it reads, or call a function that writes or takes a named lock.
         final SqlText text = session.programs().text(command, statement);
         return text != null && (ProgramEffects.afterFailure(catalog.effects(text, session.state().isOracleMode()))
-            & (mayUseViews ? ProgramEffects.NAMED_LOCK : ProgramEffects.VIEW)) == 0;
+            & (mayUseViews ? ProgramEffects.NAMED_LOCK | ProgramEffects.LOCKING_READ : ProgramEffects.VIEW)) == 0;
     }
 }

@@ -54,10 +54,14 @@ public final class ProgramEffects {
     public static final int BUILDS_SQL = 1 << 24;
     /** Is a sequence. */
     public static final int SEQUENCE = 1 << 25;
+    /** Has a locking read, or chooses the isolation level at which every read locks. */
+    public static final int LOCKING_READ = 1 << 26;
+    /** Writes rows, defines something, locks tables, or asks for other sessions' named locks. */
+    public static final int WRITES = 1 << 27;
 
     /** What stands for a program whose text is not known. */
     public static final int UNKNOWN = USER_VARIABLE | SYSTEM_VARIABLE | OBJECT | NAMED_LOCK | UNREADABLE | DRAWS_SEQUENCE | READS_INSERT_ID
-        | READS_INSERT_ID_FIRST | READS_FOUND_ROWS | READS_ROW_COUNT | READS_DIAGNOSTICS | VIEW | ROUTINE | TRIGGER;
+        | READS_INSERT_ID_FIRST | READS_FOUND_ROWS | READS_ROW_COUNT | READS_DIAGNOSTICS | VIEW | ROUTINE | TRIGGER | LOCKING_READ | WRITES;
 
     private static final String[] LASTING_NAMES = {"a user variable", "a system variable", "a temporary table or prepared statement",
         "GET_LOCK", "state that no server lists"};

@@ -21,6 +21,8 @@ public final class SqlProgram {
         "do", "checksum", "savepoint", "release", "signal", "resignal", "raise", "commit", "rollback", "show", "help", "desc", "describe",
         "explain", "analyze", "open", "close", "fetch", "null", "truncate", "grant", "revoke", "optimize", "repair", "check", "kill",
         "cache", "change", "purge", "reset", "stop", "install", "uninstall", "shutdown", "unlock", "alter", "rename");
+    private static final Set<String> WRITING = Set.of("insert", "replace", "update", "delete", "load", "truncate", "create", "alter",
+        "drop", "rename", "import", "grant", "revoke", "optimize", "repair", "analyze", "lock", "xa");
     private static final Set<String> DEFINED = Set.of("procedure", "function", "trigger", "event", "package", "view");
     /** A server restores these when a stored program returns. */
     private static final Set<String> RESTORED = Set.of("sql_mode", "character_set_client", "character_set_connection",
@@ -243,6 +245,9 @@ public final class SqlProgram {
             if (!release(at)) {
                 expression(at, phrase.size());
             }
+            if (WRITING.contains(verb) || "with".equals(verb) && writesBehindCommonTables(at)) {
+                effects |= ProgramEffects.WRITES;
+            }
             switch (verb) {
                 case "set" -> assignments(at + 1);
                 case "call", "load" -> passesVariables(at);
@@ -275,6 +280,11 @@ public final class SqlProgram {
                     // what the caller's statements left may still be there
                 }
             }
+        }
+
+        private boolean writesBehindCommonTables(final int at) {
+            final int verb = phrase.find(at, "update", "delete");
+            return verb < phrase.size() && !phrase.is(verb - 1, "for");
         }
 
         private void other(final int at) {
@@ -418,6 +428,9 @@ public final class SqlProgram {
                     systemVariable(phrase.folded(phrase.is(at + 2, ".") ? at + 3 : at + 1));
                 } else if (isTarget && "new".equals(phrase.folded(at)) && phrase.is(at + 1, ".")) {
                     assignedColumns.add(phrase.folded(at + 2));
+                } else if (phrase.is(at, "for", "update") || phrase.is(at, "for", "share") || phrase.is(at, "lock", "in")
+                    || "serializable".equals(phrase.folded(at))) {
+                    effects |= ProgramEffects.LOCKING_READ;
                 } else if (phrase.isIdentifier(at)) {
                     function(at);
                 }
@@ -468,6 +481,7 @@ public final class SqlProgram {
                     }
                 }
                 case "release_lock", "release_all_locks" -> effects |= ProgramEffects.RELEASES_LOCK;
+                case "is_free_lock", "is_used_lock", "setval" -> effects |= ProgramEffects.WRITES;
                 case "nextval" -> draws(name(at + 2, Access.READ));
                 case "lastval" -> asks(name(at + 2, Access.READ));
                 case "last_insert_id" -> readsInsertId();

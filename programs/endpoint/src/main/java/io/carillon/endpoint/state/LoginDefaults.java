@@ -46,7 +46,7 @@ final class LoginDefaults implements SessionChanges {
     }
 
     /** Sends {@link SessionState#TRACK} for a new session. A server reports a variable that is set to its own value. */
-    void learnFrom(final ServerConnection server, final Consumer<Command> answered) {
+    void learnFrom(final ServerConnection server, final boolean holdsClient, final Consumer<Command> answered) {
         isolation = "";
         final String isolationName = server.hasTransactionIsolation ? ISOLATION : ISOLATION_BEFORE_11_1;
         final boolean isMysql = server.kind == ServerKind.MYSQL;
@@ -56,7 +56,8 @@ final class LoginDefaults implements SessionChanges {
             keepCharsets();
             answered.accept(done);
         });
-        server.open().getLast().holdsClient = isMysql; // only its sql_mode tells what a double quote means in the first statement
+        // With MySQL only the sql_mode tells what a double quote means in the first statement.
+        server.open().getLast().holdsClient = holdsClient || isMysql;
     }
 
     void resetBy(final int commandType) {

@@ -109,9 +109,12 @@ public final class SessionState implements SessionChanges {
         this.kind = kind;
     }
 
-    /** The session is new at {@code server}, or has been reset there. {@code proceed} sends the statements that have had to wait. */
-    public void beginTracking(final ServerConnection server, final Runnable proceed) {
-        loginDefaults.learnFrom(server, done -> {
+    /**
+     * The session is new at {@code server}, or has been reset there. {@code proceed} sends the statements that have had to wait, as they do
+     * if the first one {@code needsIsolation}.
+     */
+    public void beginTracking(final ServerConnection server, final boolean needsIsolation, final Runnable proceed) {
+        loginDefaults.learnFrom(server, needsIsolation, done -> {
             if (done.errorCode != 0) { // MySQL runs no SET while the password is expired
                 pin = "settings that its server did not tell at the login";
                 resetsTracking = true;
@@ -248,9 +251,18 @@ public final class SessionState implements SessionChanges {
 
     /** Tells whether a transaction that begins now has {@code REPEATABLE READ}: one snapshot, and no locks for its plain reads. */
     public boolean isRepeatableRead() {
+        return isolation().contains("REPEATABLE");
+    }
+
+    /** Tells whether the open transaction, or else the next one, locks all rows that it reads. */
+    public boolean isSerializable() {
+        return isolation().contains("SERIALIZABLE");
+    }
+
+    private String isolation() {
         final String set = Objects.requireNonNullElse(variables.get(LoginDefaults.ISOLATION),
             Objects.requireNonNullElse(variables.get(LoginDefaults.ISOLATION_BEFORE_11_1), loginDefaults.isolation()));
-        return (characteristics.contains("ISOLATION LEVEL") ? characteristics : set).contains("REPEATABLE");
+        return characteristics.contains("ISOLATION LEVEL") ? characteristics : set;
     }
 
     /** Tells whether the open transaction wrote to a table that has none. */

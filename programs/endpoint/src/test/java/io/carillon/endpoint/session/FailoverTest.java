@@ -94,6 +94,50 @@ final class FailoverTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"REPEATABLE-READ, " + READ + " FOR UPDATE SKIP LOCKED", "READ-COMMITTED, " + READ + " LOCK IN SHARE MODE",
+        "REPEATABLE-READ, SELECT a FROM locking", "SERIALIZABLE, " + READ})
+    void aClientLearnsThatTheLocksOfItsReadAreLost(final String level, final String read) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.define("VIEW", "locking", READ + " for update");
+            bed.server(1).answers("SET tx_isolation = @level", MockAnswer.sets("tx_isolation", level));
+            bed.server(1).answers("COMMIT", bed.death(1));
+            bed.cluster.tells(1);
+            client.query("SET tx_isolation = @level");
+            client.query("BEGIN");
+            assertEquals("[1]", client.query(read));
+            assertEquals(SessionClient.CONFLICT, client.query("COMMIT"));
+            assertEquals("[1]", client.query("SELECT 1"));
+            assertEquals(List.of(), bed.server(2).connectionsWith("BEGIN"));
+        }
+    }
+
+    @Test
+    void aLockingReadWithoutAnAnswerIsRepeated() throws Exception {
+        final String read = READ + " FOR UPDATE";
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers(read, bed.death(1));
+            client.query("BEGIN");
+            assertEquals("[1]", client.query(read));
+            assertEquals(login("BEGIN", read), bed.server(2).received());
+        }
+    }
+
+    @Test
+    void aWriteSetThatFailedAndWasSentAgainIsCommitted() throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers("COMMIT", bed.death(1));
+            bed.cluster.tells(1, new WriteSetFate(client.id, 48, false, true), new WriteSetFate(client.id, 49, false, true),
+                new WriteSetFate(client.id, 50, true, true));
+            client.query("BEGIN");
+            client.query(READ + " FOR UPDATE");
+            client.query(WRITE);
+            assertEquals("ok", client.query("COMMIT"));
+            assertEquals("[1]", client.query("SELECT 1"));
+            assertEquals(login("SELECT 1"), bed.server(2).received());
+        }
+    }
+
     /** Its server has rolled it back by ending. */
     @ParameterizedTest
     @CsvSource({"ROLLBACK, ok", "COMMIT, " + SessionClient.CONFLICT})

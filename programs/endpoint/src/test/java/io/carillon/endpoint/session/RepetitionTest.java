@@ -144,9 +144,20 @@ final class RepetitionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SELECT a FROM t FOR UPDATE, 1213, COMMIT", "SELECT a FROM t FOR UPDATE, 1020, " + REFUSED,
-        "SELECT a FROM t WHERE a = 'FOR UPDATE', 1213, " + REFUSED})
-    void repeatsOtherConflictsAfterARead(final String read, final int error, final String refused) throws Exception {
+    @CsvSource({"1213, COMMIT", "1020, " + REFUSED})
+    void soIsAnyOtherConflict(final int error, final String refused) throws Exception {
+        try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
+            bed.server(1).answers(refused, MockAnswer.error(error));
+            client.query("BEGIN");
+            client.query("SELECT a FROM t FOR UPDATE");
+            assertEquals("error " + error, client.query(refused).replaceFirst(" [0-9A-Z]{5}$", ""));
+            assertEquals(0, bed.figure(SessionFigure.REPLAYED));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SELECT a FROM t, 1213, COMMIT", "SELECT a FROM t WHERE a = 'FOR UPDATE', 1213, " + REFUSED})
+    void repeatsAConflictAfterAPlainRead(final String read, final int error, final String refused) throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
             bed.server(1).answers(refused, MockAnswer.error(error));
             client.query("BEGIN");

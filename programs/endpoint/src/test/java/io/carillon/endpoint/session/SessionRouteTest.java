@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which server gets what. The endpoint stands beside the second, and the first is the writer. */
 @Timeout(60)
@@ -95,6 +97,86 @@ final class SessionRouteTest {
             assertEquals("[1]", client.query(LOCK));
             assertEquals(List.of("login app", BEGIN_READ, READ, LOCK), got(bed, 1));
             assertEquals(List.of("login app", BEGIN_READ, READ), got(bed, 2));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        1 | SELECT a FROM t FOR UPDATE
+        1 | SELECT a FROM t LOCK IN SHARE MODE
+        1 | SET @a = (SELECT a FROM t FOR SHARE)
+        1 | SET max_error_count = (SELECT a FROM t FOR UPDATE)
+        1 | SELECT IS_FREE_LOCK('a')
+        1 | LOCK TABLES t READ
+        1 | INSERT INTO t VALUES (1)
+        1 | LOAD DATA INFILE 'f' INTO TABLE t
+        1 | TRUNCATE t
+        1 | CREATE TEMPORARY TABLE u (a INT)
+        1 | SELECT 1; DROP TABLE t
+        1 | SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; START TRANSACTION; SELECT a FROM t
+        1 | EXECUTE IMMEDIATE 'SELECT a FROM t FOR UPDATE'
+        1 | EXECUTE IMMEDIATE @text
+        1 | SELECT a FROM of_locking
+        1 | SELECT takes()
+        1 | CALL writes()
+        1 | CALL with_cursor()
+        1 | CALL newer()
+        2 | SELECT a FROM t WHERE a = 'FOR UPDATE'
+        2 | SELECT a FROM plain
+        2 | CALL reports()
+        2 | SELECT 1; SELECT 2
+        2 | SHOW CREATE TABLE t
+        2 | FLUSH TABLES WITH READ LOCK
+        2 | UNLOCK TABLES
+        """)
+    void whatMayWriteOrLockRunsAtTheWriter(final int server, final String statement) throws Exception {
+        try (SessionBed bed = bed(); SessionClient client = bed.client()) {
+            bed.define("VIEW", "plain", READ);
+            bed.define("VIEW", "locking", READ + " for update");
+            bed.define("VIEW", "of_locking", "select a from locking");
+            bed.define("FUNCTION", "takes", "RETURN (" + READ + " LOCK IN SHARE MODE)");
+            bed.define("PROCEDURE", "writes", "BEGIN IF 1 THEN " + WRITE + "; END IF; END");
+            bed.define("PROCEDURE", "with_cursor", "BEGIN DECLARE c CURSOR FOR " + READ + " FOR UPDATE; OPEN c; END");
+            bed.define("PROCEDURE", "reports", "BEGIN SELECT a FROM plain; END");
+            bed.sessions.findPrograms(bed.loop());
+            SessionBed.await("the programs are read", () -> bed.sessions.programs().isCurrent());
+            bed.server(1).answers("SET tx_read_only = 1", MockAnswer.sets("tx_read_only", "ON"));
+            client.query("SET tx_read_only = 1");
+            client.query(READ);
+            assertEquals("node2", bed.place());
+            client.query(statement);
+            assertEquals(1, bed.server(server).connectionsWith(statement).size());
+            assertEquals(List.of(), bed.server(3 - server).connectionsWith(statement));
+        }
+    }
+
+    @Test
+    void aSerializableTransactionReadsAtTheWriter() throws Exception {
+        try (SessionBed bed = bed(); SessionClient client = bed.client()) {
+            bed.server(1).answers("SET tx_isolation = 3", MockAnswer.sets("tx_isolation", "SERIALIZABLE"));
+            for (final String statement : List.of("SET tx_isolation = 3", BEGIN_READ, READ)) {
+                client.query(statement);
+            }
+            assertEquals(List.of("login app", BEGIN_READ, READ), got(bed, 1));
+            assertEquals(List.of(), got(bed, 2));
+        }
+    }
+
+    @Test
+    void aTransactionThatFailsOnItsWayToTheWriterIsRetriedThere() throws Exception {
+        try (SessionBed bed = bed(); SessionClient client = bed.client()) {
+            bed.server(1).answers(BEGIN_READ, SessionRouteTest::begins);
+            bed.server(1).answers(READ, MockAnswer.rows("another"));
+            bed.server(1).answers(SnapshotGuard.ISOLATION, MockAnswer.row("tx_isolation", "REPEATABLE-READ"));
+            client.query(BEGIN_READ);
+            client.query(READ);
+            assertEquals(SessionClient.CONFLICT, client.query(READ + " FOR SHARE"));
+            client.query("ROLLBACK");
+            client.query(BEGIN_READ);
+            assertEquals("node1", bed.place());
+            client.query("COMMIT");
+            client.query(BEGIN_READ);
+            assertEquals("node2", bed.place());
         }
     }
 

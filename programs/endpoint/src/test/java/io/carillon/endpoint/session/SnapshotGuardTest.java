@@ -90,7 +90,7 @@ final class SnapshotGuardTest {
     @Test
     void aTransactionThatHasNotReadHasNoSnapshotToKeep() throws Exception {
         try (SessionBed bed = new SessionBed(directory); SessionClient client = bed.client()) {
-            replay(bed, client, "BEGIN", "SELECT 1", "UPDATE a SET v = 1", FIRST + " FOR UPDATE");
+            replay(bed, client, "BEGIN", "SELECT 1", "UPDATE a SET v = 1");
             assertEquals("[1]", client.query(CHANGED));
             assertEquals(List.of(), bed.cluster.askedChanges);
         }

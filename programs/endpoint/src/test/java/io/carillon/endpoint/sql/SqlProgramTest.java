@@ -17,6 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class SqlProgramTest {
+    private static final int ROWS = ProgramEffects.LOCKING_READ | ProgramEffects.WRITES;
+
     /** Names of {@link ProgramEffects}; a question mark behind one means "after a failure only". */
     private static int effects(final String names) throws ReflectiveOperationException {
         int effects = 0;
@@ -82,7 +84,24 @@ final class SqlProgramTest {
         READS_DIAGNOSTICS | GET DIAGNOSTICS a = NUMBER
         """)
     void tellsWhatAProgramMayLeave(final String expected, final String body) throws ReflectiveOperationException {
-        assertEquals(effects(expected), stored(body, "").effects());
+        assertEquals(effects(expected) & ~ROWS, stored(body, "").effects() & ~ROWS);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+                     | SELECT REPLACE(c, 'for update', INSERT(c, 1, 1, '')) INTO a FROM t; WITH w AS (SELECT 1) SELECT * FROM w; COMMIT
+        LOCKING_READ | IF (SELECT c FROM t FOR UPDATE) THEN DO 1; END IF
+        LOCKING_READ | DECLARE c CURSOR FOR SELECT 1 FROM t LOCK IN SHARE MODE
+        LOCKING_READ | WITH w AS (SELECT 1) SELECT * FROM w, t FOR UPDATE
+        LOCKING_READ | EXECUTE IMMEDIATE 'SELECT 1 FROM t FOR SHARE'
+        LOCKING_READ | SET SESSION tx_isolation = 'SERIALIZABLE'
+        WRITES       | WITH w AS (SELECT 1) DELETE FROM t
+        WRITES       | DECLARE CONTINUE HANDLER FOR NOT FOUND INSERT INTO t VALUES (1)
+        WRITES       | TRUNCATE t
+        WRITES       | RETURN IS_USED_LOCK('l')
+        """)
+    void tellsWhetherAProgramMayWriteOrLock(final String expected, final String body) throws ReflectiveOperationException {
+        assertEquals(effects(expected), stored(body, "").effects() & ROWS);
     }
 
     @ParameterizedTest
