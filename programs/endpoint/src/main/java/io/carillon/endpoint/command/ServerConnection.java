@@ -78,6 +78,11 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         void lost(ServerConnection server, String why);
     }
 
+    /** The variable by which a server makes a read wait until it has all commits of the cluster. */
+    public static final String SYNC_WAIT = "wsrep_sync_wait";
+    /** MariaDB runs the statement behind this without that wait. */
+    public static final String WITHOUT_WAIT = "SET STATEMENT " + SYNC_WAIT + "=0 FOR ";
+
     private static final int LOGIN_PACKET_MAX = 1 << 20;
 
     public final ClusterMember member;
@@ -110,6 +115,7 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     /** Commands that count as sent, but wait for {@link #sendDeferred}; null: none has to wait. */
     private @Nullable List<ByteBuf> deferred;
     private boolean hasUntoldConflict;
+    private boolean skipsWait;
     private @Nullable Runnable afterAuxiliaries;
 
     public ServerConnection(final ClusterMember member, final Login login) {
@@ -139,6 +145,31 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         client = its;
         hasNoEof = (capabilities & Capability.DEPRECATE_EOF) != 0;
         reader = new ReplyReader(this, link().channel().alloc(), capabilities);
+    }
+
+    /**
+     * The same for a connection that only the endpoint uses. Its questions concern this one server, also when that lags or is cut off, so
+     * they wait for nothing but {@link #await}.
+     */
+    public void readyForOwnQueries(final int capabilities, final OwnCommands its) {
+        ready(capabilities, its);
+        query("SET " + SYNC_WAIT + "=0", done -> { }); // a server that refuses this refuses the question, too
+    }
+
+    /**
+     * From now on the endpoint's queries ask only about the session, and do not wait until the server has caught up. MySQL needs no word
+     * for that, since it waits only for tables that the cluster replicates.
+     */
+    public void skipWait() {
+        skipsWait = kind == ServerKind.MARIADB;
+    }
+
+    /** Ends {@link #skipWait}, since the session stays here. */
+    public void waitAgain() {
+        if (skipsWait && hasEof() && !isClosed) {
+            query(WITHOUT_WAIT + "DO 0", done -> { }); // takes the reports of that setting, for which such results have no room
+        }
+        skipsWait = false;
     }
 
     /** Commands that are not answered. */
@@ -296,7 +327,8 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
     }
 
     private void result(final String text, final Consumer<@Nullable TextRows> answered) {
-        query(text, done -> answered.accept(done.errorCode == 0 ? done.rows : null));
+        final boolean isWithoutWait = skipsWait && text.startsWith("SELECT ") && !text.contains(SYNC_WAIT);
+        query(isWithoutWait ? WITHOUT_WAIT + text : text, done -> answered.accept(done.errorCode == 0 ? done.rows : null));
         open.getLast().rows = new TextRows();
     }
 

@@ -128,7 +128,7 @@ public final class SystemQueries {
     private void send(final ServerConnection server, final Question question, final List<Asker> askers, final EventLoop loop) {
         final ScheduledFuture<?> patience = loop.schedule(() -> server.end("no answer within " + PATIENCE_S + " seconds"), PATIENCE_S,
             TimeUnit.SECONDS);
-        server.ready(ServerLogin.systemCapabilities(), new OwnCommands() {
+        server.readyForOwnQueries(ServerLogin.systemCapabilities(), new OwnCommands() {
             @Override
             public void lost(final ServerConnection gone, final String why) {
                 patience.cancel(false);

@@ -62,7 +62,7 @@ final class CatalogRead extends OwnCommands {
                 return;
             }
             patience = loop.schedule(() -> server.end("no answer within " + PATIENCE_S + " seconds"), PATIENCE_S, TimeUnit.SECONDS);
-            server.ready(ServerLogin.systemCapabilities(), this);
+            server.readyForOwnQueries(ServerLogin.systemCapabilities(), this);
             server.await(afterSeqno);
             ask(server, CatalogQueries.COUNTERS, rows -> compare(server, ServerScan.counters(rows)));
         });

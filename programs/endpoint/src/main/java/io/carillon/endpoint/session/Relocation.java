@@ -31,6 +31,9 @@ final class Relocation implements ServerChange.Outcome {
 
     void begin() {
         turn = session.hold(SessionPhase.MOVING);
+        if (!from.isAt(session.sessions().writer(session.sessions().cluster().view()))) {
+            from.skipWait(); // the session may leave this server because it lags
+        }
         session.programs().beforeMove(from, this::inquire);
     }
 
@@ -78,6 +81,7 @@ final class Relocation implements ServerChange.Outcome {
     }
 
     private void goOn(final ServerConnection server) {
+        from.waitAgain();
         session.changed(server);
         session.programs().moved(programEffects);
         session.resume();
@@ -85,6 +89,7 @@ final class Relocation implements ServerChange.Outcome {
 
     @Override
     public void failed(final String why) {
+        from.waitAgain();
         session.route().stays(why);
         session.resume();
     }

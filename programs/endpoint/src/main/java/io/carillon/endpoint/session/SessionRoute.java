@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> the client's event loop.
  */
 final class SessionRoute {
-    /** A server that lags by more leaves the read to the writer. */
+    /** A server that lags by more leaves the read to the writer. It would else make the client wait until it has caught up. */
     private static final long LAG_MS = 50;
     /** By then nobody asks for what the last statement left at its server, such as warnings. Also the pause after a move that failed. */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(1);
@@ -46,6 +46,8 @@ final class SessionRoute {
     /** A transaction has left the server for reads in its midst. If that ends in error 1213, the client's retry must not do the same. */
     private boolean retriesAtWriter;
     private boolean isLookDue;
+    /** The server for reads has not reached this in time. Until it has, the writer answers without that delay. -1: it was in time. */
+    private long missedSeqno = -1;
     private long movesFromNs = System.nanoTime();
     /** Whose login another server has denied. */
     private @Nullable Credentials denied;
@@ -131,9 +133,22 @@ final class SessionRoute {
         if (!reads || reader == null || reader.equals(sessions.writer(view))) {
             return choose(false, command, present);
         }
-        final long needed = Math.max(sessions.neededAt(reader), present.isAt(reader) ? -1 : session.seen());
-        final CompletableFuture<Boolean> hasAll = sessions.cluster().released(needed, LAG_MS);
+        final CompletableFuture<Boolean> hasAll = catchesUp(reader, present);
         return hasAll.isDone() ? choose(hasAll.resultNow(), command, present) : () -> chooseLater(hasAll, command, present);
+    }
+
+    /**
+     * Whether {@code reader}, the server beside this endpoint, has in time what the next read must see. Only the server's own wait makes
+     * the read fresh; a server without that wait still shows what this session saw, and what this endpoint's clients committed.
+     */
+    private CompletableFuture<Boolean> catchesUp(final ClusterMember reader, final ServerConnection present) {
+        final long told = Math.max(sessions.neededAt(reader), present.isAt(reader) ? -1 : session.seen());
+        final long needed = session.state().asksForStaleReads() ? told : Math.max(told, sessions.cluster().certified());
+        if (missedSeqno >= 0 && !sessions.cluster().released(Math.min(missedSeqno, needed), 0).getNow(false)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        missedSeqno = needed;
+        return sessions.cluster().released(needed, LAG_MS);
     }
 
     /** The command that had its detour waits no more. */
@@ -191,6 +206,7 @@ final class SessionRoute {
         final boolean alternates = reads || isReading;
         isReading = reads;
         hasRead |= reads;
+        missedSeqno = reads ? -1 : missedSeqno;
         if (sessions.settings().movesAlways()) {
             forced = command.has(WriterStatements.OF_WRITER) ? null
                 : sessions.cluster().view().members().stream().filter(member -> !present.isAt(member)).findFirst().orElse(null);

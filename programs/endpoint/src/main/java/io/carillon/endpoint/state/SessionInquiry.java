@@ -45,6 +45,8 @@ public final class SessionInquiry {
     public static final String LOCKS = counters("FLUSH", "BACKUP", "BACKUP_LOCK", "XA_START");
     public static final String OWN_VARIABLES = select(" FROM information_schema.SYSTEM_VARIABLES WHERE VARIABLE_SCOPE = _utf8'SESSION'"
         + " AND READ_ONLY = _utf8'NO' AND NOT (SESSION_VALUE <=> GLOBAL_VALUE) ORDER BY VARIABLE_NAME", "VARIABLE_NAME", "SESSION_VALUE");
+    /** {@link #OWN_VARIABLES} may run with another value than the session's. */
+    public static final String SYNC_WAIT = select("", "@@session." + ServerConnection.SYNC_WAIT, "@@global." + ServerConnection.SYNC_WAIT);
     /** For MySQL. Whether a transaction is open shows in the status of the answer. */
     private static final String ROLES = select("", "CURRENT_ROLE()");
     private static final String OWN_VARIABLES_IN_MYSQL = select(" FROM performance_schema.session_variables s"
@@ -150,6 +152,7 @@ public final class SessionInquiry {
         }
         if (state.setsGlobals() || mayHave(ProgramEffects.SYSTEM_VARIABLE)) {
             ask(isMysql ? OWN_VARIABLES_IN_MYSQL : OWN_VARIABLES, rows -> rows.forEach(this::ownVariable));
+            ask(SYNC_WAIT, rows -> ownSyncWait(rows.getFirst()));
         }
         askForUserVariables();
         if (mayHaveAny || isSet(SystemVariables.TIMESTAMP)) {
@@ -261,8 +264,14 @@ public final class SessionInquiry {
 
     private void ownVariable(final List<@Nullable String> row) {
         final String name = String.valueOf(row.get(0)).toLowerCase(Locale.ROOT);
-        if (!NOT_OWN.matcher(name).matches()) {
+        if (!NOT_OWN.matcher(name).matches() && !ServerConnection.SYNC_WAIT.equals(name)) {
             state.variables().put(name, Objects.requireNonNullElse(row.get(1), ""));
+        }
+    }
+
+    private void ownSyncWait(final List<@Nullable String> row) {
+        if (!Objects.equals(row.getFirst(), row.getLast())) {
+            state.variables().put(ServerConnection.SYNC_WAIT, String.valueOf(row.getFirst()));
         }
     }
 

@@ -249,6 +249,11 @@ public final class SessionState implements SessionChanges {
         return variables.isOn("tx_read_only") || variables.isOn("transaction_read_only");
     }
 
+    /** Tells whether the client has turned off its servers' wait for other nodes' commits. */
+    public boolean asksForStaleReads() {
+        return "0".equals(variables.get(ServerConnection.SYNC_WAIT));
+    }
+
     /** Tells whether a transaction that begins now has {@code REPEATABLE READ}: one snapshot, and no locks for its plain reads. */
     public boolean isRepeatableRead() {
         return isolation().contains("REPEATABLE");

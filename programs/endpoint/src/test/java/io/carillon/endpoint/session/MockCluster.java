@@ -45,6 +45,8 @@ final class MockCluster implements ClusterSource {
     final List<String> askedChanges = new CopyOnWriteArrayList<>();
     /** Whether its server has what is asked for. */
     volatile CompletableFuture<Boolean> released = CompletableFuture.completedFuture(true);
+    /** The server beside the endpoint stands still behind this seqno. */
+    volatile long appliedUpTo = Long.MAX_VALUE;
     private final Map<UUID, CompletableFuture<WriteSetFates>> fates = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile ClusterView view = ClusterView.NONE;
@@ -136,7 +138,7 @@ final class MockCluster implements ClusterSource {
 
     @Override
     public CompletableFuture<Boolean> released(final long seqno, final long timeoutMs) {
-        return released;
+        return seqno > appliedUpTo ? CompletableFuture.completedFuture(false) : released;
     }
 
     @Override

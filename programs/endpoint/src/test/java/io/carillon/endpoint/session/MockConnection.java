@@ -3,6 +3,7 @@
 
 package io.carillon.endpoint.session;
 
+import io.carillon.endpoint.command.ServerConnection;
 import io.carillon.endpoint.login.Credentials;
 import io.carillon.endpoint.login.LoginGate;
 import io.carillon.endpoint.login.Sha2Password;
@@ -341,7 +342,7 @@ final class MockConnection {
     private void command(final int type, final ByteBuf in) throws IOException {
         isBinary = false;
         switch (type) {
-            case CommandType.QUERY -> answer(text(in), MockAnswer.ok());
+            case CommandType.QUERY -> answer(text(in).replace(ServerConnection.WITHOUT_WAIT, ""), MockAnswer.ok());
             case CommandType.INIT_DB -> answer("USE " + text(in), MockAnswer.ok());
             case CommandType.SET_OPTION -> answer("OPTION " + in.readShortLE(), MockAnswer.ok());
             case CommandType.PING -> answer("PING", MockAnswer.ok());

@@ -38,7 +38,7 @@ final class MockServer implements AutoCloseable {
         SessionInquiry.SETTINGS, MockAnswer.row("0", "0", "0", "utf8mb4_bin", "1.5"), SessionInquiry.USER_VARIABLES, MockAnswer.rows(),
         SessionInquiry.STATEMENTS, MockAnswer.rows("0"), SessionInquiry.LOCKS, MockAnswer.rows("0"),
         SessionInquiry.OBJECTS, MockAnswer.rows("0"), SessionInquiry.OWN_VARIABLES, MockAnswer.rows(),
-        Relocation.RELEASE_LOCKS, MockAnswer.rows("0"));
+        SessionInquiry.SYNC_WAIT, MockAnswer.row("7", "7"), Relocation.RELEASE_LOCKS, MockAnswer.rows("0"));
 
     final int number;
     final String name;

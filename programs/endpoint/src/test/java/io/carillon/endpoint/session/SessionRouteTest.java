@@ -89,6 +89,34 @@ final class SessionRouteTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"7, node1", "0, node2"})
+    void aServerThatLacksOtherEndpointsCommitsAnswersOnlyThoseWhoAskForStaleReads(final String wait, final String place) throws Exception {
+        try (SessionBed bed = bed(); SessionClient client = bed.client()) {
+            bed.server(1).answers("SET wsrep_sync_wait = " + wait, MockAnswer.sets("wsrep_sync_wait", wait));
+            client.query("SET wsrep_sync_wait = " + wait);
+            bed.cluster.appliedUpTo = bed.cluster.certified.getAndIncrement();
+            client.query(BEGIN_READ);
+            assertEquals(place, bed.place());
+        }
+    }
+
+    @Test
+    void aSessionWaitsOnlyOnceForAServerThatLags() throws Exception {
+        try (SessionBed bed = bed(); SessionClient client = bed.client()) {
+            bed.cluster.released = CompletableFuture.completedFuture(false);
+            client.query(BEGIN_READ);
+            client.query("COMMIT");
+            bed.cluster.released = new CompletableFuture<>();
+            assertEquals("ok", client.query(BEGIN_READ));
+            assertEquals("node1", bed.place());
+            client.query("COMMIT");
+            bed.cluster.released.complete(true);
+            client.query(BEGIN_READ);
+            assertEquals("node2", bed.place());
+        }
+    }
+
     @Test
     void aNamedLockTakesItsTransactionToTheWriter() throws Exception {
         try (SessionBed bed = bed(); SessionClient client = bed.client()) {
