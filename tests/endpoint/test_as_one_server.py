@@ -73,6 +73,15 @@ def test_writer_answers_at_once_for_a_server_that_is_locked(office):
 
 
 @pytest.mark.full
+def test_wait_that_a_procedure_has_set_moves_with_its_session(office):
+    with office.client() as client:
+        value(client, 'create procedure waits() set @@wsrep_sync_wait = 3', 'create procedure place() select @@wsrep_node_name')
+    with office.reader() as reader:
+        until(lambda: value(reader, 'call place()') == f'n{office.other.node}', 'the endpoint knows the procedures')
+        assert value(reader, 'call waits()', 'select @@wsrep_sync_wait from job for update') == 3
+
+
+@pytest.mark.full
 def test_reads_see_what_another_endpoint_has_committed(office):
     with office.client() as client, office.reader() as of_port, office.other.connect(database=office.schema) as declared:
         value(client, 'create table ballast (id int primary key, n int)', f'insert into ballast select seq, 0 from {numbers(1, 5000)}')

@@ -45,8 +45,9 @@ public final class SessionInquiry {
     public static final String LOCKS = counters("FLUSH", "BACKUP", "BACKUP_LOCK", "XA_START");
     public static final String OWN_VARIABLES = select(" FROM information_schema.SYSTEM_VARIABLES WHERE VARIABLE_SCOPE = _utf8'SESSION'"
         + " AND READ_ONLY = _utf8'NO' AND NOT (SESSION_VALUE <=> GLOBAL_VALUE) ORDER BY VARIABLE_NAME", "VARIABLE_NAME", "SESSION_VALUE");
-    /** {@link #OWN_VARIABLES} may run with another value than the session's. */
-    public static final String SYNC_WAIT = select("", "@@session." + ServerConnection.SYNC_WAIT, "@@global." + ServerConnection.SYNC_WAIT);
+    /** {@link #OWN_VARIABLES} may run with another value than the session's. Unlike a query, these do not wait for a server that lags. */
+    public static final String OWN_SYNC_WAIT = "SHOW SESSION VARIABLES LIKE '" + ServerConnection.SYNC_WAIT + "'";
+    public static final String GLOBAL_SYNC_WAIT = OWN_SYNC_WAIT.replace("SESSION", "GLOBAL");
     /** For MySQL. Whether a transaction is open shows in the status of the answer. */
     private static final String ROLES = select("", "CURRENT_ROLE()");
     private static final String OWN_VARIABLES_IN_MYSQL = select(" FROM performance_schema.session_variables s"
@@ -61,9 +62,10 @@ public final class SessionInquiry {
     private static final List<String> STATEMENTS_IN_MYSQL = List.of("Com_prepare_sql", "Com_dealloc_sql");
     private static final List<String> LOCKS_IN_MYSQL = List.of("Com_flush", "Com_lock_instance", "Com_xa_start", "Com_set_resource_group");
     private static final Pattern COUNT = Pattern.compile("\\d{1,18}");
-    /** These belong to the node, the schema or the endpoint, or a session cannot set them. */
+    /** These belong to the node, the schema or the endpoint, or a session cannot set them. The last one is a bit of the wait. */
     private static final Pattern NOT_OWN = Pattern.compile(
-        "auto_increment_.*|session_track_.*|.*_database|max_allowed_packet|net_buffer_length|max_user_connections|gtid_.*");
+        "auto_increment_.*|session_track_.*|.*_database|max_allowed_packet|net_buffer_length|max_user_connections|gtid_.*"
+        + "|wsrep_causal_reads");
 
     /** Runs a query at the session's server under the endpoint's own account. */
     @FunctionalInterface
@@ -152,7 +154,7 @@ public final class SessionInquiry {
         }
         if (state.setsGlobals() || mayHave(ProgramEffects.SYSTEM_VARIABLE)) {
             ask(isMysql ? OWN_VARIABLES_IN_MYSQL : OWN_VARIABLES, rows -> rows.forEach(this::ownVariable));
-            ask(SYNC_WAIT, rows -> ownSyncWait(rows.getFirst()));
+            ask(OWN_SYNC_WAIT, own -> ask(GLOBAL_SYNC_WAIT, global -> ownSyncWait(column(own, 1), column(global, 1))));
         }
         askForUserVariables();
         if (mayHaveAny || isSet(SystemVariables.TIMESTAMP)) {
@@ -269,9 +271,9 @@ public final class SessionInquiry {
         }
     }
 
-    private void ownSyncWait(final List<@Nullable String> row) {
-        if (!Objects.equals(row.getFirst(), row.getLast())) {
-            state.variables().put(ServerConnection.SYNC_WAIT, String.valueOf(row.getFirst()));
+    private void ownSyncWait(final List<String> own, final List<String> global) {
+        if (!own.equals(global) && own.size() == 1 && COUNT.matcher(own.getFirst()).matches()) {
+            state.variables().put(ServerConnection.SYNC_WAIT, own.getFirst());
         }
     }
 

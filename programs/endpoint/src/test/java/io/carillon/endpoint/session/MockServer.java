@@ -33,12 +33,13 @@ final class MockServer implements AutoCloseable {
     static final String GREETING = "greeting";
     static final String LOGIN = "login";
     /** What a session is asked before it moves, with the answers of one that has nothing to tell. They do not count as received. */
-    private static final Map<String, MockAnswer> INQUIRIES = Map.of(SessionInquiry.FACTS, MockAnswer.row("0", null),
-        Leftovers.QUERY, MockAnswer.row("0", "0", "0"),
-        SessionInquiry.SETTINGS, MockAnswer.row("0", "0", "0", "utf8mb4_bin", "1.5"), SessionInquiry.USER_VARIABLES, MockAnswer.rows(),
-        SessionInquiry.STATEMENTS, MockAnswer.rows("0"), SessionInquiry.LOCKS, MockAnswer.rows("0"),
-        SessionInquiry.OBJECTS, MockAnswer.rows("0"), SessionInquiry.OWN_VARIABLES, MockAnswer.rows(),
-        SessionInquiry.SYNC_WAIT, MockAnswer.row("7", "7"), Relocation.RELEASE_LOCKS, MockAnswer.rows("0"));
+    private static final Map<String, MockAnswer> INQUIRIES = Map.ofEntries(Map.entry(SessionInquiry.FACTS, MockAnswer.row("0", null)),
+        Map.entry(Leftovers.QUERY, MockAnswer.row("0", "0", "0")),
+        Map.entry(SessionInquiry.SETTINGS, MockAnswer.row("0", "0", "0", "utf8mb4_bin", "1.5")),
+        Map.entry(SessionInquiry.USER_VARIABLES, MockAnswer.rows()), Map.entry(SessionInquiry.STATEMENTS, MockAnswer.rows("0")),
+        Map.entry(SessionInquiry.LOCKS, MockAnswer.rows("0")), Map.entry(SessionInquiry.OBJECTS, MockAnswer.rows("0")),
+        Map.entry(SessionInquiry.OWN_VARIABLES, MockAnswer.rows()), Map.entry(SessionInquiry.OWN_SYNC_WAIT, MockAnswer.rows()),
+        Map.entry(SessionInquiry.GLOBAL_SYNC_WAIT, MockAnswer.rows()), Map.entry(Relocation.RELEASE_LOCKS, MockAnswer.rows("0")));
 
     final int number;
     final String name;
