@@ -18,7 +18,6 @@ SHARE = 'for share' if IS_MYSQL else 'lock in share mode'
 # Far below the time for which a server that lags keeps a read waiting.
 PATIENCE_SECONDS = 10
 
-pytestmark = [pytest.mark.servers(EXTRA='--wsrep-sync-wait=7'), pytest.mark.mysql_settings(wsrep_sync_wait=7)]
 schemas = itertools.count()
 
 

@@ -9,7 +9,7 @@ import pytest
 from rig import until
 
 pytestmark = [pytest.mark.full, pytest.mark.servers(START_FROM='copies', THREADS='8', OPTS='carillon.apply.runs=no')]
-DEADLOCK, INTERRUPTED = 1213, 1317
+DEADLOCK = 1213
 
 
 def error_on_second_node(cluster, statement):
@@ -40,7 +40,7 @@ def test_client_that_waits_for_a_streaming_transaction_gives_way(shared_cluster,
         until(lambda: sessions_in(cluster, '%metadata lock'), 'the client waits')
         cluster.sql(1, 'insert into d.t values (2)')
         streaming.execute('commit')
-        assert error.result() == INTERRUPTED
+        assert error.result() == DEADLOCK
     cluster.require_equal('d')
 
 
@@ -54,7 +54,7 @@ def test_client_that_waits_for_a_running_statement_gives_way(shared_cluster):
         error = pool.submit(error_on_second_node, cluster, 'flush tables d.t')
         until(lambda: sessions_in(cluster, '%metadata lock'), 'the client waits')
         cluster.sql(1, 'insert into d.t values (2)')
-        assert error.result() == INTERRUPTED
+        assert error.result() == DEADLOCK
         cluster.require_equal('d')
         cluster.sql(2, f'kill query {sessions_in(cluster, "User sleep")[0][0]}')
 
@@ -67,7 +67,7 @@ def test_flush_beside_parallel_appliers_does_not_hang(shared_cluster):
             for _ in range(10):
                 enough = last_seqno(cluster) + 100
                 until(lambda enough=enough: last_seqno(cluster) > enough, 'the second node commits')
-                assert error_on_second_node(cluster, 'flush tables sb.sbtest1') in (None, DEADLOCK, INTERRUPTED)
+                assert error_on_second_node(cluster, 'flush tables sb.sbtest1') in (None, DEADLOCK)
         finally:
             cluster.sysbench_kill(load)
     cluster.await_healthy()

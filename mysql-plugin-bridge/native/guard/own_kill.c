@@ -59,18 +59,24 @@ bool own_kill_prepare(void) {
     return is_found;
 }
 
+void own_kill_name_error(void *session, int error, const char *message) {
+    struct reason **reason = (struct reason **)session + reason_index;
+    if (!*reason) {
+        *reason = server.allocate(0, sizeof **reason, 0); // the server frees it
+    }
+    if (*reason) { // without memory the statement is stopped all the same
+        (*reason)->error = error;
+        snprintf((*reason)->message, REASON_BYTES, "%s", message);
+    }
+}
+
 void own_kill(void *session, enum kill_level level, int error, const char *message) {
     volatile int *own_level = (int *)session + level_index;
-    struct reason **reason = (struct reason **)session + reason_index;
     server.lock(session);
     if (*own_level <= (int)level) {
         *own_level = level;
-        if (error && !*reason) {
-            *reason = server.allocate(0, sizeof **reason, 0); // the server frees it
-        }
-        if (error && *reason) { // without memory the statement is stopped all the same
-            (*reason)->error = error;
-            snprintf((*reason)->message, REASON_BYTES, "%s", message);
+        if (error) {
+            own_kill_name_error(session, error, message);
         }
     }
     server.unlock(session);

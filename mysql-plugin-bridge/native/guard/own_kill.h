@@ -15,5 +15,7 @@ enum { ER_CONNECTION_KILLED = 1927 };
 bool own_kill_prepare(void);
 // A stronger kill stays. With `error` 0 the client gets the server's usual error. The server keeps 255 bytes of the message.
 void own_kill(void *session, enum kill_level level, int error, const char *message);
+// For a kill of any session that follows. The caller holds the lock of that session's kill.
+void own_kill_name_error(void *session, int error, const char *message);
 
 #endif

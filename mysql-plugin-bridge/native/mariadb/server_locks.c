@@ -35,6 +35,7 @@ struct search {
     void *from;
     int purpose;
     uint64_t victim;
+    void (*prepare)(void *session); // for an interruption
     bool aborted;
     int seen_count;
     int direct_count; // the first of those seen, for which the thread waits without anybody between
@@ -259,6 +260,7 @@ static bool on_edge(struct search *search, void *locks) {
             } else if (search->purpose == SEARCH_ABORT) {
                 search->aborted = server.abort(search->from, thread, 1);
             } else if (!is_ordered(thread)) { // since it was chosen, it may have begun a statement that all nodes execute
+                search->prepare(thread);
                 server.end(thread, KILL_QUERY);
                 search->aborted = true;
             }
@@ -429,7 +431,7 @@ static bool act(void *thread, uint64_t connection, int purpose) {
     return search.aborted;
 }
 
-bool server_interrupt_waiter(void *thread, struct lock_holder *waiter) {
+bool server_interrupt_waiter(void *thread, struct lock_holder *waiter, void (*prepare)(void *session)) {
     struct search search = {0};
     run(&search, thread);
     for (int i = 0; i < search.direct_count; i++) {
@@ -440,7 +442,9 @@ bool server_interrupt_waiter(void *thread, struct lock_holder *waiter) {
     for (int i = 0; i < search.direct_count; i++) {
         *waiter = search.holders[i];
         if (waiter->connection && !waiter->is_ordered) {
-            return act(thread, waiter->connection, SEARCH_INTERRUPT);
+            search = (struct search){.purpose = SEARCH_INTERRUPT, .victim = waiter->connection, .prepare = prepare};
+            run(&search, thread);
+            return search.aborted;
         }
     }
     return false;

@@ -58,7 +58,8 @@ void server_visit_waiting_connection(uint64_t connection, void (*visit)(void *th
 // Whether a write waits for a lock of FLUSH TABLES or BACKUP STAGE, and whose that is. `other` is any thread of the server.
 struct backup_holder server_find_backup_holder(void *other);
 // Interrupts the statement of a client that keeps `thread` from a metadata lock while it waits for one itself. False: there is none.
-bool server_interrupt_waiter(void *thread, struct lock_holder *waiter);
+// `prepare` gets that client's session first, under the locks of a kill.
+bool server_interrupt_waiter(void *thread, struct lock_holder *waiter, void (*prepare)(void *session));
 // Has the server abort the transaction of `connection`, which keeps `thread` from a metadata lock, as it does for one of a row. False: it
 // has none.
 bool server_abort_holder(void *thread, uint64_t connection);

@@ -8,6 +8,8 @@
 
 #include "base/park.h"
 #include "base/provider.h"
+#include "guard/own_kill.h"
+#include "guard/server.h"
 #include "leave.h"
 #include "mariadb/innodb_locks.h"
 #include "mariadb/server_locks.h"
@@ -27,7 +29,7 @@
 #define BUSY_PATIENCE (1 * SECOND)  // with a client that waits for a running statement, ahead of the write set
 #define INNODB_PERIOD (250 * MS)    // between two questions for InnoDB's locks
 
-enum { INNODB_HOLDERS_MAX = 128 };
+enum { INNODB_HOLDERS_MAX = 128, ER_LOCK_DEADLOCK = 1213 };
 
 struct blocked {
     struct lockup *lockup;
@@ -197,6 +199,13 @@ static void solve(struct provider *p, const struct blocked *blocked, const struc
     }
 }
 
+// Applications retry after error 1213, which also says that no transaction is left. These statements have ended theirs when they began.
+static void name_deadlock(void *session) {
+    if (mariadb_find() && mariadb_runs(session, "lock_tables flush ")) {
+        own_kill_name_error(session, ER_LOCK_DEADLOCK, "Deadlock found with a transaction of another node; try restarting transaction");
+    }
+}
+
 // The write set has queued up behind FLUSH TABLES or LOCK TABLES, which waits for other holders. An applier among those commits later, and
 // cannot give way. A running statement may wait for a later row lock or replay, which this search does not show. So the client between
 // them gives way. Beside open DDL later write sets do commit.
@@ -207,7 +216,7 @@ static bool interrupts_waiter(struct provider *p, const struct blocked *blocked,
         is_stuck |= holders[i].is_applier || (is_late && !holders[i].idle);
     }
     struct lock_holder waiter;
-    if (!is_stuck || blocked->turn == p->passing->open || !server_interrupt_waiter(blocked->thread, &waiter)) {
+    if (!is_stuck || blocked->turn == p->passing->open || !server_interrupt_waiter(blocked->thread, &waiter, name_deadlock)) {
         return false;
     }
     provider_log(p, WSREP_LOG_WARN, "Lockup: the statement of connection %llu (%s) is interrupted. It keeps write set %lld from a metadata "
