@@ -69,7 +69,7 @@ class Scene:
         return session
 
     def count(self, node, name):
-        return int(self.admin[node](f"show global status like 'wsrep_{name}'")[0][1])
+        return sum(int(value) for _, value in self.admin[node](f"show global status like 'wsrep_{name}'"))
 
     def option(self, node, text):
         self.admin[node](f"set global wsrep_provider_options = '{text}'")
@@ -92,12 +92,12 @@ class Scene:
         self.admin[1]('create table if not exists own (id int auto_increment primary key)', 'insert into own values ()')
         self.admin[3]('insert into own values ()')  # so that n2 does not take itself for the only writer
         session = self.session(2, 'begin', *locks, 'insert into own values ()', 'set wsrep_sync_wait = 0')
-        sent, resent = self.count(2, 'replicated') + self.count(2, 'carillon_resends'), self.count(2, 'carillon_resends')
+        sent, resent = self.count(2, 'replicated') + self.count(2, 'local_resends'), self.count(2, 'local_resends')
         with self.appliers_held(2):
             self.admin[1](*write)
             commit = self.pool.submit(session.error, 'commit')
-            until(lambda: commit.done() or self.count(2, 'replicated') + self.count(2, 'carillon_resends') > sent, 'it has a verdict')
-        return commit.result(), self.count(2, 'carillon_resends') > resent
+            until(lambda: commit.done() or self.count(2, 'replicated') + self.count(2, 'local_resends') > sent, 'it has a verdict')
+        return commit.result(), self.count(2, 'local_resends') > resent
 
     def awaits_named_lock(self, session, statement):
         """Runs a statement that waits, and returns its future when it does."""

@@ -65,7 +65,6 @@ static void fill_own(struct provider *p, struct variables *s) {
     variables_int(s, "local_cert_failures", atomic_load(&c->local_cert_failures));
     variables_int(s, "local_replays", atomic_load(&c->local_replays));
     variables_int(s, "causal_reads", atomic_load(&c->causal_reads));
-    variables_any(s, strdup("carillon_resends"), WSREP_VAR_INT64, NULL, (uint64_t)atomic_load(&c->resends));
     variables_int(s, "open_transactions", atomic_load(&p->trxs->count));
     variables_double(s, "cert_deps_distance", ratio(atomic_load(&c->deps_distance), atomic_load(&c->certified)));
     const int64_t applied = (int64_t)atomic_load(&p->apply.leaves);
@@ -150,6 +149,10 @@ struct wsrep_stats_var *provider_stats_get(wsrep_t *w) {
     const int64_t open_ddl = p->passing->open;
     if (open_ddl != PASSING_NONE_OPEN) {
         variables_any(s, strdup("open_ddl"), WSREP_VAR_INT64, NULL, (uint64_t)open_ddl);
+    }
+    const uint64_t resends = (uint64_t)p->counters->resends;
+    if (resends > 0) {
+        variables_any(s, strdup("local_resends"), WSREP_VAR_INT64, NULL, resends);
     }
     char *lease = lease_status(p->lease);
     if (lease) {

@@ -27,7 +27,7 @@ long long settings_truth_of(struct assigned *value) {
     return number;
 }
 
-#define OF_SESSION(name, flags, first, most, comment)                                                                                        \
+#define OF_SESSION(name, flags, first, most, comment)                                                                                      \
     { {VARIABLE_NUMBER | VARIABLE_OF_SESSION | (flags), name, comment, NULL, NULL}, -1, first, 0, most, 0, NULL }
 
 #define REMEMBERED(name) OF_SESSION(name, VARIABLE_HIDDEN | VARIABLE_NO_OPTION, 0, UINT64_MAX, "")

@@ -40,6 +40,9 @@ public final class RecordedPackets {
             world.node(1).offer("to move the token");
             world.run(RingWorld.MS);
         }
+        world.node(1).core.lease(world.nowNs, world.nowNs);
+        world.node(1).settle();
+        world.run(RingWorld.MS);
         world.node(2).pause();
         for (int offer = 0; offer < 30; offer++) {
             world.node(offer % 2).offer("w".repeat(1 + offer * 40));

@@ -238,7 +238,7 @@ final class Diagnosis {
             add(Level.NOTE, "old-version", "", "The members speak protocol " + sample.status().protocol() + ", because these have an older"
                 + " version of Carillon: " + String.join(", ", older) + ".", "Upgrade them, one after the other."
                     + (sample.status().protocol() >= ProtocolRange.ONE_SERVER ? ""
-                        : " Until the last one is upgraded, locks do not hold between nodes, and reads on those members can be stale."), "");
+                        : " Until the last one is upgraded, locks do not hold between nodes, and their reads can be stale."), "");
         }
     }
 }
