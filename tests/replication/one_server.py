@@ -13,7 +13,7 @@ from rig import until
 
 DEADLOCK, TIMEOUT = 1213, 1205
 BEFORE_APPLYING = 'apply_monitor_slave_enter_sync'
-COM_RESET_CONNECTION = 31
+COM_STMT_PREPARE, COM_RESET_CONNECTION = 22, 31
 DATABASES = (f'one{number}' for number in itertools.count())
 # The columns of a table, two values of its key, and what follows the columns.
 KEYS = {
@@ -135,6 +135,16 @@ class OneServer:
         for number in range(500):
             scene.admin[1 + number % 3](f'insert into t0 values ({number})')
             assert scene.admin[1 + (number + 1) % 3].one('select max(id) from t0') == number
+
+    def test_commands_of_the_protocol_miss_no_definition(self, scene):
+        connection = scene.session(2).connection
+        for number in range(10):
+            scene.admin[1](f'create database {scene.database}_{number}')
+            connection.select_db(f'{scene.database}_{number}')
+        for number in range(10):
+            scene.admin[1](f'create table t{number} (id int primary key)')
+            connection._execute_command(COM_STMT_PREPARE, f'delete from {scene.database}.t{number}')
+            assert connection._read_packet().is_ok_packet()
 
     def test_node_that_is_behind_answers_its_operator_and_gives_no_old_rows(self, scene):
         scene.admin[1]('create table t (id int primary key)', 'create procedure look() select * from t')

@@ -12,12 +12,14 @@
 #include "mariadb/login_plugins.h"
 #include "mariadb/server_locks.h"
 #include "mariadb/server_threads.h"
+#include "mariadb/vtable.h"
 #include "session/health.h"
 
 #include <string.h>
 
 // These bits of wsrep_sync_wait stand for reads and all kinds of write. With fewer of them only the server decides what waits.
 enum { WAIT_FOR_ALL = 7, WAIT_MAX = 15, ORIGIN_DEFAULT = 4, VARIABLE_WORDS = 48 };
+enum { COMMAND_USE = 2, COMMAND_FIELD_LIST = 4, FIRST_INSTRUMENT = 33 };
 enum { ER_UNKNOWN_COM_ERROR = 1047, ER_LOCK_WAIT_TIMEOUT = 1205 };
 
 // The server's String.
@@ -30,6 +32,7 @@ struct server_buffer {
 static void *wait_variable, *dirty_variable;
 static int (*kill_level)(const void *session);
 static authenticate *_Atomic servers_check;
+static void (*instruments[2])(uintptr_t first, uintptr_t second);
 
 static enum session_kind kind_of(void *session) {
     if (!mariadb.is_local(session) || !mariadb.replicates(session) || local_query_runs_here()) {
@@ -83,6 +86,27 @@ static int check_login(struct login_channel *channel, void *login) {
     return servers_check(channel, login);
 }
 
+// The protocol's commands for USE and for a table's columns look at definitions before any plugin hears of them. Only the server's
+// instrumentation is told earlier, by one of two of its functions, depending on the series. These commands cannot be made to fail.
+static void note_call(int which, uintptr_t first, uintptr_t second) {
+    instruments[which](first, second);
+    const int command = (int)first;
+    void *session = client_provider && (command == COMMAND_USE || command == COMMAND_FIELD_LIST) ? mariadb.session() : NULL;
+    if (session && (int)mariadb.protocol_command(session) == command && wants_fresh_reads(session)) {
+        fresh_statement_ends();
+        fresh_statement_reads(session);
+    }
+}
+
+static void note_first_call(uintptr_t first, uintptr_t second) { note_call(0, first, second); }
+static void note_second_call(uintptr_t first, uintptr_t second) { note_call(1, first, second); }
+
+static bool watch_commands(void) {
+    void *const *functions = *(void *const **)symbol_address(SYMBOL_PSI_SERVER) + FIRST_INSTRUMENT;
+    memcpy(instruments, functions, sizeof instruments);
+    return vtable_put(functions, note_first_call) && vtable_put(functions + 1, note_second_call);
+}
+
 void mariadb_clients_watch_logins(void) {
     if (client_provider && !has_plugin() && !servers_check) {
         login_plugin_wrap("mysql_native_password", check_login, &servers_check);
@@ -110,14 +134,14 @@ static bool change_default(unsigned *value) {
 void mariadb_clients_start(struct provider *p) {
     static struct client_server functions = {kind_of, wants_fresh_reads, may_stop_appliers, look, fail, disconnect,
                                              .add_lock_name = add_lock_name};
-    static bool has_default;
+    static bool is_installed;
     if (!server_is_mariadb()) {
         return;
     }
     const bool works = !protection_is_off(PROTECTION_FRESH_READS) && mariadb_find() && symbol_bind(&kill_level, SYMBOL_THD_KILL_LEVEL) &&
                        (wait_variable = mariadb.variable("wsrep_sync_wait", strlen("wsrep_sync_wait"))) &&
                        (dirty_variable = mariadb.variable("wsrep_dirty_reads", strlen("wsrep_dirty_reads"))) &&
-                       (has_default || (has_default = change_default(mariadb.global_value(wait_variable, NULL, NULL))));
+                       (is_installed || (is_installed = change_default(mariadb.global_value(wait_variable, NULL, NULL)) && watch_commands()));
     functions.transaction = mariadb.transaction;
     if (!works || !clients_start(p, &functions)) {
         protection_turn_off(PROTECTION_FRESH_READS);
