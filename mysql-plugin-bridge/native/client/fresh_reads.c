@@ -13,6 +13,7 @@
 #define LOGIN_PATIENCE SECOND
 // What is in the log under a lease may never become stable. After this time the group is asked.
 #define LEASE_PATIENCE (200 * MS)
+#define GRANT_PATIENCE (2 * MS)
 
 static _Thread_local enum { UNJUDGED, EXEMPT, FRESH } statement_is;
 static _Atomic uint64_t account_changes;
@@ -28,10 +29,27 @@ static bool is_fresh(struct provider *p, int64_t now) {
     return is_leased(p, now, &seqno) && seqno <= monitor_reached(&p->apply) && seqno < p->lost && p->passing->open == PASSING_NONE_OPEN;
 }
 
+// `seqno` is the answer of a barrier. Nothing is acknowledged from a DDL statement on that blocks all servers, unless one of them is cut off
+// and has gone on alone. A lease shows that none is.
+static enum wait_end await_acknowledged(struct provider *p, void *session, int64_t *seqno, int64_t deadline) {
+    enum wait_end end = WAIT_TIMED_OUT;
+    for (int64_t now = 0; end == WAIT_TIMED_OUT && now < deadline;) {
+        const int64_t ddl = read_lease_blocking_ddl();
+        now = now_ns();
+        if (ddl <= *seqno) {
+            read_lease_renew(p, now);
+            *seqno = read_lease_holds(now, &(int64_t){0}) ? ddl - 1 : *seqno;
+        }
+        const int64_t next = now + (ddl <= *seqno ? GRANT_PATIENCE : LEASE_PATIENCE);
+        end = await_appliers(p, session, *seqno, next < deadline ? next : deadline);
+    }
+    return end;
+}
+
 static enum wait_end await_fresh(struct provider *p, void *session, int64_t now, int64_t patience) {
     const int64_t deadline = now + patience;
     int64_t seqno = 0;
-    if (is_leased(p, now, &seqno)) {
+    if (is_leased(p, now, &seqno) && seqno < read_lease_blocking_ddl()) {
         const enum wait_end end = await_appliers(p, session, seqno, patience < LEASE_PATIENCE ? deadline : now + LEASE_PATIENCE);
         if (end != WAIT_TIMED_OUT && (end != WAIT_OVER || p->passing->open == PASSING_NONE_OPEN)) {
             return end;
@@ -42,7 +60,7 @@ static enum wait_end await_fresh(struct provider *p, void *session, int64_t now,
     wsrep_status_t status = WSREP_OK;
     enum wait_end end = await_sidecar(p, session, &frame, deadline, &status, &seqno);
     if (end == WAIT_OVER) {
-        end = status == WSREP_OK ? await_appliers(p, session, seqno, deadline) : WAIT_CUT_OFF;
+        end = status == WSREP_OK ? await_acknowledged(p, session, &seqno, deadline) : WAIT_CUT_OFF;
     }
     return end == WAIT_OVER && !passing_await(p->passing, DDL_WAIT_TO_READ, seqno, deadline) ? WAIT_TIMED_OUT : end;
 }

@@ -27,6 +27,7 @@ struct shared_lease {
     _Atomic uint64_t reader;
     _Atomic int64_t seqno;
     _Atomic int64_t end; // of now_ns()
+    _Atomic int64_t blocked;
 };
 
 static struct shared_lease *mapped;
@@ -70,6 +71,12 @@ bool read_lease_holds(int64_t now, int64_t *seqno) {
     }
     *seqno = lease->seqno;
     return true;
+}
+
+int64_t read_lease_blocking_ddl(void) {
+    const struct shared_lease *lease = shared;
+    const int64_t blocked = lease ? lease->blocked : 0;
+    return blocked > 0 ? blocked : INT64_MAX;
 }
 
 bool read_lease_is_due(int64_t now) { return now >= atomic_load_explicit(&next_renewal, memory_order_relaxed); }

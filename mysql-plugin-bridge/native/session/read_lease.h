@@ -15,6 +15,8 @@ void read_lease_begin(struct provider *p);
 void read_lease_end(void);
 // False: there is no lease at `now`. Otherwise a read that began before `now` is fresh once the server has committed `seqno`.
 bool read_lease_holds(int64_t now, int64_t *seqno);
+// The seqno of a DDL statement at which the order shows all servers to stand, or INT64_MAX.
+int64_t read_lease_blocking_ddl(void);
 // Whether a read should call read_lease_renew.
 bool read_lease_is_due(int64_t now);
 // Never blocks. It also tells the other nodes that this one has readers.

@@ -45,6 +45,7 @@ static bool query_reads(struct lexer lexer) {
             }
             has_table = true;
         }
+        may_call |= token_is(lexer.token, "FOR NEXTVAL CURRVAL "); // the value of a sequence
         may_call |= !has_table && token_is(lexer.token, "( ") && token_is_name(lexer.before) && !token_is(lexer.before, PLAIN_CALLS);
     }
     return may_call && !has_table;

@@ -101,6 +101,10 @@ public interface Group {
     /** See {@link io.carillon.group.ring.RingCore#barrier}. */
     long barrier();
 
+    /** See {@link io.carillon.group.ring.RingCore#leaseAtAnyDistance}. */
+    default void leaseAtAnyDistance(final long askedAt) {
+    }
+
     /** See {@link io.carillon.group.ring.RingCore#lease}. */
     default void lease(final long askedAt) {
     }

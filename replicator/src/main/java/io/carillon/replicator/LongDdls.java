@@ -53,6 +53,8 @@ final class LongDdls {
     private Report own = new Report(LongDdl.NONE, 0);
     private DdlInGroup inGroup = DdlInGroup.NONE;
     private long viewNs;
+    /** A server may have gone beyond a statement up to this seqno, or its client may have an answer. */
+    private long settled;
     private boolean isReportUnderWay;
     private boolean isReleaseUnderWay;
     /** The statement that half of the members have ended since {@link #halfEndedNs}; -1: none. */
@@ -87,6 +89,7 @@ final class LongDdls {
     /** The node enters a group with the view at {@code seqno}. */
     void entered(final long seqno) {
         releases.entered(seqno);
+        settled = seqno;
         tellApplication();
     }
 
@@ -100,6 +103,7 @@ final class LongDdls {
         });
         viewNs = node.now();
         reports.clear();
+        settle(view.seqno());
         isReportUnderWay = false;
         isReleaseUnderWay = false;
         if (view.protocol() < Control.Ddl.SINCE) {
@@ -113,6 +117,7 @@ final class LongDdls {
         if (node.state.ddl(from, report)) {
             reports.put(from, new Report(report.ddl(), node.now()));
             releases.reported(node.state.member(from).session(), report.ddl());
+            tellReaders();
             tellApplication();
         }
     }
@@ -131,7 +136,25 @@ final class LongDdls {
     /** An endpoint that gives up a connection tells its client itself what became of the statement. */
     void fenced(final Control.Fence fence) {
         releases.fenced(node.progress.stableSeqno, fence.session(), fence.connections());
+        settle(node.progress.stableSeqno);
         tellApplication();
+    }
+
+    void ordered(final Control.Outcome outcome) {
+        settle(outcome.outcome().seqno());
+    }
+
+    private void settle(final long seqno) {
+        settled = Math.max(settled, seqno);
+        tellReaders();
+    }
+
+    /** A server that is blocked by a statement commits nothing more until its outcome is ordered. If all are, no read needs to wait. */
+    private void tellReaders() {
+        final List<Long> blockers = node.state.members().stream().filter(MemberState::hasServer).map(member -> reports.get(member.id()))
+            .map(report -> report != null && report.ddl.phase() == LongDdl.Phase.BLOCKING ? report.ddl.seqno() : 0).distinct().toList();
+        final boolean isBlocked = blockers.size() == 1 && blockers.getFirst() > settled && node.state.protocol() >= Control.Outcome.SINCE;
+        node.syncPoints.onBlocked(isBlocked ? blockers.getFirst() : 0);
     }
 
     /** An own message was not sent. */

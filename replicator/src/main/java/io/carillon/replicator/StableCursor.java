@@ -195,7 +195,8 @@ final class StableCursor {
                     transfer.verdictsCame(c);
                 }
             }
-            case Control.Withdraw _, Control.Outcome _ -> {
+            case Control.Outcome c -> node.ddl.ordered(c);
+            case Control.Withdraw _ -> {
             }
             case Control.Fence c -> {
                 node.ddl.fenced(c);

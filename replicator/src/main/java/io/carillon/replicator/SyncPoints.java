@@ -26,6 +26,7 @@ final class SyncPoints {
     private LongArrayList collecting = new LongArrayList();
     private long causalReads;
     private SharedPositions shared = SharedPositions.unshared();
+    private boolean isBlocked;
     private long leaseSeqno;
     private long leaseEnd = RingEffects.NO_LEASE;
 
@@ -36,6 +37,7 @@ final class SyncPoints {
     /** A lease that an earlier process has left there is not this one's. */
     void share(final SharedPositions positions) {
         shared = positions;
+        onBlocked(0);
         onLease(leaseSeqno, RingEffects.NO_LEASE);
     }
 
@@ -43,7 +45,11 @@ final class SyncPoints {
     void askForLease(final long reader, final long askedAt) {
         if (!node.local.isSlow && node.isActive()) {
             shared.reader(reader);
-            node.group.lease(askedAt);
+            if (isBlocked) {
+                node.group.leaseAtAnyDistance(askedAt);
+            } else {
+                node.group.lease(askedAt);
+            }
         }
     }
 
@@ -51,6 +57,12 @@ final class SyncPoints {
         leaseSeqno = leaseEnd == RingEffects.NO_LEASE ? seqno : Math.max(leaseSeqno, seqno);
         leaseEnd = end;
         shared.lease(leaseSeqno, leaseEnd);
+    }
+
+    /** See {@link SharedPositions#blocked}. */
+    void onBlocked(final long seqno) {
+        isBlocked = seqno > 0;
+        shared.blocked(seqno);
     }
 
     /** A client may hear from somebody else than this node's server that a write set of that server has committed. */

@@ -27,6 +27,7 @@ public final class SharedPositions {
     private static final long READER_OFFSET = 8;
     private static final long NEEDED_OFFSET = 16;
     private static final long LEASE_END_OFFSET = 24;
+    private static final long BLOCKED_OFFSET = 32;
     private static final VarHandle SEQNO = ValueLayout.JAVA_LONG.withOrder(LITTLE_ENDIAN).varHandle();
 
     private final MemorySegment memory;
@@ -77,6 +78,11 @@ public final class SharedPositions {
 
     public void released(final long seqno) {
         SEQNO.setRelease(memory, RELEASED_OFFSET, seqno);
+    }
+
+    /** No server has acknowledged anything from {@code seqno} on, because all still run that DDL statement; 0: that is not known. */
+    public void blocked(final long seqno) {
+        SEQNO.setRelease(memory, BLOCKED_OFFSET, seqno);
     }
 
     /** The leases that follow are those of {@code reader}. */

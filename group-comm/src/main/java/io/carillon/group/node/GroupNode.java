@@ -437,6 +437,13 @@ public final class GroupNode implements Group {
     }
 
     @Override
+    public void leaseAtAnyDistance(final long askedAt) {
+        if (membership != null) {
+            membership.call(ring -> ring.leaseAtAnyDistance(loop.nowNs(), askedAt));
+        }
+    }
+
+    @Override
     public void lease(final long askedAt) {
         if (membership != null) {
             membership.call(ring -> ring.lease(loop.nowNs(), askedAt));

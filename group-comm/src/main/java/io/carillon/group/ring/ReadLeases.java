@@ -87,12 +87,12 @@ final class ReadLeases {
     // ---- the member that reads
 
     /** See {@link RingCore#lease}. A member that wants no lease asks all the same, since that tells the others of its reads. */
-    void ask(final long askedAt) {
+    void ask(final long askedAt, final boolean atAnyDistance) {
         if (!machine.isOperational() || machine.tail.configurations().latest().protocol() < ProtocolRange.ONE_SERVER) {
             return;
         }
         final Ring ring = machine.ring;
-        final boolean wants = machine.tail.end() >= ring.reportedHorizon && (isNearAll(ring) || isLoneWriter(ring));
+        final boolean wants = machine.tail.end() >= ring.reportedHorizon && (atAnyDistance || isNearAll(ring) || isLoneWriter(ring));
         for (final Peer peer : ring.peers) {
             if (peer != null) {
                 send(peer, PacketType.LEASE_REQUEST, askedAt, wants ? LENGTH_NS + 2 * Math.max(0, peer.roundTripNs) : 0);

@@ -262,7 +262,14 @@ public final class RingCore {
      */
     public void lease(final long nowNs, final long askedAt) {
         enter(nowNs);
-        machine.leases.ask(askedAt);
+        machine.leases.ask(askedAt, false);
+        exit();
+    }
+
+    /** As {@link #lease}, for a time in which no commit could gain from a member that does without. */
+    public void leaseAtAnyDistance(final long nowNs, final long askedAt) {
+        enter(nowNs);
+        machine.leases.ask(askedAt, true);
         exit();
     }
 
