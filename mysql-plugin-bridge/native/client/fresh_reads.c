@@ -29,8 +29,8 @@ static bool is_fresh(struct provider *p, int64_t now) {
     return is_leased(p, now, &seqno) && seqno <= monitor_reached(&p->apply) && seqno < p->lost && p->passing->open == PASSING_NONE_OPEN;
 }
 
-// `seqno` is the answer of a barrier. Nothing is acknowledged from a DDL statement on that blocks all servers, unless one of them is cut off
-// and has gone on alone. A lease shows that none is.
+// `seqno` is the answer of a barrier. While a DDL statement blocks all servers, nothing from its seqno on is acknowledged, unless one of
+// them is cut off and has gone on alone. A lease shows that none is.
 static enum wait_end await_acknowledged(struct provider *p, void *session, int64_t *seqno, int64_t deadline) {
     enum wait_end end = WAIT_TIMED_OUT;
     for (int64_t now = 0; end == WAIT_TIMED_OUT && now < deadline;) {

@@ -114,7 +114,8 @@ void mariadb_clients_watch_logins(void) {
 }
 
 // The variable's description has its default, its least and its greatest value in a row. SET GLOBAL ... = DEFAULT takes the first.
-static bool change_default(unsigned *value) {
+static bool change_default(void) {
+    unsigned *value = mariadb.global_value(wait_variable, NULL, NULL);
     int (*origin_of)(void *value) = symbol_address(SYMBOL_SYS_VAR_ORIGIN);
     uint64_t *words = wait_variable;
     size_t word = 2;
@@ -141,7 +142,7 @@ void mariadb_clients_start(struct provider *p) {
     const bool works = !protection_is_off(PROTECTION_FRESH_READS) && mariadb_find() && symbol_bind(&kill_level, SYMBOL_THD_KILL_LEVEL) &&
                        (wait_variable = mariadb.variable("wsrep_sync_wait", strlen("wsrep_sync_wait"))) &&
                        (dirty_variable = mariadb.variable("wsrep_dirty_reads", strlen("wsrep_dirty_reads"))) &&
-                       (is_installed || (is_installed = change_default(mariadb.global_value(wait_variable, NULL, NULL)) && watch_commands()));
+                       (is_installed || (is_installed = change_default() && watch_commands()));
     functions.transaction = mariadb.transaction;
     if (!works || !clients_start(p, &functions)) {
         protection_turn_off(PROTECTION_FRESH_READS);
