@@ -100,11 +100,17 @@ public final class RingPacket {
     public static final int BARRIER_END_OFFSET = BODY_OFFSET + 8;
     public static final int BARRIER_REQUEST_LENGTH = BODY_OFFSET + 8;
     public static final int BARRIER_REPLY_LENGTH = BODY_OFFSET + 16;
+    /** A bit of the round: the clients of the member that asks read. The reply repeats it, as release 1.0.0 would. */
+    public static final long BARRIER_OF_READERS = 1L << 62;
 
-    /** LEASE_REQUEST and LEASE_GRANT: the time of the request by the reader's clock; the lease's length in nanoseconds. */
+    /**
+     * LEASE_REQUEST and LEASE_GRANT: the time of the request by the reader's clock; the lease's length in nanoseconds; a byte that is 1 if
+     * the sender's clients read.
+     */
     public static final int LEASE_ASKED_OFFSET = BODY_OFFSET;
     public static final int LEASE_LENGTH_OFFSET = BODY_OFFSET + 8;
-    public static final int LEASE_PACKET_LENGTH = BODY_OFFSET + 16;
+    public static final int LEASE_READERS_OFFSET = BODY_OFFSET + 16;
+    public static final int LEASE_PACKET_LENGTH = BODY_OFFSET + 17;
 
     /** REQUEST: weight wanted, or 0xFFFF to leave. */
     public static final int REQUEST_WEIGHT_OFFSET = BODY_OFFSET;

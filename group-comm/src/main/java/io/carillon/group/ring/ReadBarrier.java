@@ -74,7 +74,8 @@ final class ReadBarrier {
 
     private void ask() {
         askedNs = machine.nowNs;
-        machine.transmitter.begin(PacketType.BARRIER_REQUEST).putLong(RingPacket.BARRIER_ROUND_OFFSET, round, LITTLE_ENDIAN);
+        final long number = machine.leases.hasReaders() ? round | RingPacket.BARRIER_OF_READERS : round;
+        machine.transmitter.begin(PacketType.BARRIER_REQUEST).putLong(RingPacket.BARRIER_ROUND_OFFSET, number, LITTLE_ENDIAN);
         machine.transmitter.sendToMembers(RingPacket.BARRIER_REQUEST_LENGTH, TrafficClass.CONTROL);
     }
 
@@ -113,6 +114,9 @@ final class ReadBarrier {
     void onRequest(final Peer from, final DirectBuffer buffer, final int offset) {
         if (machine.follows() && machine.tail.end() >= machine.ring.viewIndex) {
             final long number = RingPacket.i64(buffer, offset + RingPacket.BARRIER_ROUND_OFFSET);
+            if ((number & RingPacket.BARRIER_OF_READERS) != 0) {
+                machine.leases.onOthersRead();
+            }
             final var packet = machine.transmitter.begin(PacketType.BARRIER_REPLY);
             packet.putLong(RingPacket.BARRIER_ROUND_OFFSET, number, LITTLE_ENDIAN);
             packet.putLong(RingPacket.BARRIER_END_OFFSET, machine.tail.end(), LITTLE_ENDIAN);
@@ -122,7 +126,7 @@ final class ReadBarrier {
 
     void onReply(final Peer from, final DirectBuffer buffer, final int offset) {
         if (machine.isOperational() && round != 0
-            && RingPacket.i64(buffer, offset + RingPacket.BARRIER_ROUND_OFFSET) == round) {
+            && (RingPacket.i64(buffer, offset + RingPacket.BARRIER_ROUND_OFFSET) & ~RingPacket.BARRIER_OF_READERS) == round) {
             answered.add(from.id);
             largestEnd = Math.max(largestEnd, RingPacket.i64(buffer, offset + RingPacket.BARRIER_END_OFFSET));
             machine.ring.knownEnd = Math.max(machine.ring.knownEnd, largestEnd);

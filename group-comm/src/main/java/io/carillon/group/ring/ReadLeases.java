@@ -46,6 +46,7 @@ final class ReadLeases {
     private Lease[] leases = {};
     private long givenUntilNs = PAST;
     private long quietUntilNs = PAST;
+    private long readsUntilNs = PAST;
     private long othersReadUntilNs = PAST;
     /** An entry that a majority has logged, and that waits for a holder since {@link #heldSinceNs}. */
     private long heldIndex;
@@ -88,6 +89,7 @@ final class ReadLeases {
 
     /** See {@link RingCore#lease}. A member that wants no lease asks all the same, since that tells the others of its reads. */
     void ask(final long askedAt, final boolean atAnyDistance) {
+        readsUntilNs = machine.nowNs + READS_NS;
         if (!machine.isOperational() || machine.tail.configurations().latest().protocol() < ProtocolRange.ONE_SERVER) {
             return;
         }
@@ -99,6 +101,11 @@ final class ReadLeases {
             }
         }
         take(ring.self, askedAt, LENGTH_MAX_NS);
+    }
+
+    /** A request may be lost. So grants and barriers say this too, without which no lease lasts and no read goes on. */
+    boolean hasReaders() {
+        return machine.nowNs < readsUntilNs;
     }
 
     private static boolean isNearAll(final Ring ring) {
@@ -116,6 +123,9 @@ final class ReadLeases {
     }
 
     void onGrant(final int slot, final DirectBuffer buffer, final int offset) {
+        if (buffer.getByte(offset + RingPacket.LEASE_READERS_OFFSET) != 0) {
+            onOthersRead();
+        }
         if (machine.isOperational()) {
             take(slot, RingPacket.i64(buffer, offset + RingPacket.LEASE_ASKED_OFFSET), lengthIn(buffer, offset));
         }
@@ -139,6 +149,12 @@ final class ReadLeases {
         }
     }
 
+    /** Another member's clients may see this member's commits before its own do. */
+    void onOthersRead() {
+        othersReadUntilNs = machine.nowNs + READS_NS;
+        onAppended(machine.tail.log().endSeqno(), false);
+    }
+
     /** Called after each event, so before a promise leaves this member. */
     void update() {
         if (machine.nowNs >= quietUntilNs) {
@@ -159,8 +175,7 @@ final class ReadLeases {
     // ---- the other members
 
     void onRequest(final Peer from, final DirectBuffer buffer, final int offset) {
-        othersReadUntilNs = machine.nowNs + READS_NS;
-        onAppended(machine.tail.log().endSeqno(), false);
+        onOthersRead();
         final long lengthNs = lengthIn(buffer, offset);
         if (!machine.isOperational() || !machine.ring.isMember(from.slot) || lengthNs == 0) {
             return;
@@ -240,6 +255,7 @@ final class ReadLeases {
         final var packet = machine.transmitter.begin(type);
         packet.putLong(RingPacket.LEASE_ASKED_OFFSET, askedAt, LITTLE_ENDIAN);
         packet.putLong(RingPacket.LEASE_LENGTH_OFFSET, lengthNs, LITTLE_ENDIAN);
+        packet.putByte(RingPacket.LEASE_READERS_OFFSET, (byte) (hasReaders() ? 1 : 0));
         machine.transmitter.send(peer, RingPacket.LEASE_PACKET_LENGTH, TrafficClass.CONTROL);
     }
 }
