@@ -6,21 +6,27 @@ package io.carillon.replicator;
 import io.carillon.group.MemberId;
 import io.carillon.group.RingMember;
 import io.carillon.group.RingView;
+import io.carillon.group.ring.RingResult;
 import io.carillon.replicator.locks.NamedLocks;
 import io.carillon.replicator.members.MemberInfo;
 import io.carillon.replicator.members.ServerFacts;
 import io.carillon.replicator.message.Control;
 import io.carillon.replicator.submission.SubmissionQueue;
 import io.carillon.wsrep.Seqno;
+import io.carillon.wsrep.WriteSetFlags;
 import io.carillon.wsrep.WsrepStatus;
 import java.util.stream.Collectors;
 
 /** Connects the {@link NamedLocks} with the node's group and its application. */
 final class LockSide implements NamedLocks.Side {
+    private static final long NO_GRANTS = Long.MAX_VALUE;
+
     private final ReplicatorContext node;
     private final NamedLocks locks = new NamedLocks(this);
     private boolean hasView;
     private boolean areKnown;
+    /** Locks that were granted before this seqno are lost. */
+    private long grantsSince = NO_GRANTS;
 
     LockSide(final ReplicatorContext node) {
         this.node = node;
@@ -32,8 +38,14 @@ final class LockSide implements NamedLocks.Side {
         }
     }
 
-    /** A server that has lost its connection ends the clients that have locks. */
+    /**
+     * A server that has lost its connection ends the clients that have locks. Their release would overtake the write sets that wait. The
+     * server sends those again, if their clients may still commit.
+     */
     void detached() {
+        if (locks.isAnyHeld()) {
+            node.offers.rejectWaitingWriteSets(RingResult.NOT_PRIMARY);
+        }
         locks.unlockAll();
     }
 
@@ -42,6 +54,7 @@ final class LockSide implements NamedLocks.Side {
         areKnown = view.protocol() >= Control.Lock.SINCE;
         attached();
         if (areKnown && view.contains(node.self())) {
+            grantsSince = Math.min(grantsSince, view.seqno());
             locks.view(view.index(), node.self(), view.members().stream()
                 .filter(member -> !MemberInfo.of(member).server().equals(ServerFacts.NO_SERVER)).map(RingMember::id)
                 .collect(Collectors.toSet()));
@@ -50,7 +63,16 @@ final class LockSide implements NamedLocks.Side {
         }
     }
 
+    /**
+     * Tells whether a write set is of a holder whose server has yet to hear that the lock is lost. Certification refuses it only if a view
+     * has lacked this node. A write set that begins its transaction has no other previous seqno than that of a grant.
+     */
+    boolean refuses(final int flags, final long previousSeqno) {
+        return (flags & WriteSetFlags.TRX_START) != 0 && previousSeqno >= 0 && previousSeqno < grantsSince;
+    }
+
     void interrupted() {
+        grantsSince = NO_GRANTS;
         if (locks.interrupted() && node.application != null) {
             node.application.onLocksLost();
         }

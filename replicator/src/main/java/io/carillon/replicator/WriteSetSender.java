@@ -50,6 +50,10 @@ final class WriteSetSender {
             fenced(call);
             return;
         }
+        if (whole && node.locks.refuses(flags, writeSet.getLong(offset + WriteSetLayout.PREVIOUS_SEQNO_OFFSET, ByteOrder.LITTLE_ENDIAN))) {
+            reject(call, RejectReason.FENCED, "its client has lost a named lock");
+            return;
+        }
         if (node.minVoters.refuses(flags)) {
             tooFewVoters(call);
             return;

@@ -154,6 +154,12 @@ public final class ToyServer implements ReplicatedApplication {
         return certify(row + "=" + value);
     }
 
+    /** Writes for a client that has got a named lock at {@code grantSeqno}. */
+    long writeAsHolder(final String row, final long grantSeqno) {
+        begin(WriteSetFlags.TRX_START | WriteSetFlags.TRX_END, position.seqno(), row, "h").previousSeqno(grantSeqno);
+        return certify(row + "=h");
+    }
+
     /** A statement that every node executes alone. */
     long isolated(final String row, final String value) {
         final byte[] data = (row + "=" + value).getBytes(StandardCharsets.UTF_8);

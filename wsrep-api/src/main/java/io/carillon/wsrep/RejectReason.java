@@ -19,7 +19,7 @@ public enum RejectReason {
     TOO_LARGE(WsrepStatus.SIZE_EXCEEDED),
     /** It was sent, the primary view was lost, and nothing is known of it. */
     FATE_UNKNOWN(WsrepStatus.WARNING),
-    /** It was not ordered and never will be: an endpoint has given up its connection. */
+    /** It was not ordered and never will be: an endpoint has given up its connection, or its client has lost a named lock. */
     FENCED(WsrepStatus.CONN_FAIL),
     /** It was not ordered and never will be: fewer members vote than {@code carillon.min_voters}. */
     TOO_FEW_VOTERS(WsrepStatus.CONN_FAIL);

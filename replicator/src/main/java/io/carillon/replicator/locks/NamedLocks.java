@@ -108,6 +108,10 @@ public final class NamedLocks {
         }
     }
 
+    public boolean isAnyHeld() {
+        return wishes.values().stream().anyMatch(wish -> wish.isHeld);
+    }
+
     /** The server's clients are gone, and nobody waits for an answer. */
     public void unlockAll() {
         for (final Map.Entry<Long, Wish> each : List.copyOf(wishes.entrySet())) {
@@ -130,9 +134,8 @@ public final class NamedLocks {
 
     /** The others may go on without this member, and give its names away. Tells whether a client had one. */
     public boolean interrupted() {
-        boolean wasHeld = false;
+        final boolean wasHeld = isAnyHeld();
         for (final Wish wish : wishes.values()) {
-            wasHeld |= wish.isHeld;
             wish.looks.forEach(side::failed);
             if (wish.call != NO_CALL) {
                 side.failed(wish.call);
@@ -173,7 +176,7 @@ public final class NamedLocks {
             case WANT, PLACE -> {
                 if (isOwn && wish == null) {
                     side.send(new Control.Lock(Step.LEAVE, message.name(), 0)); // it may be from before an interruption
-                } else if (isOwn && message.step() == Step.WANT && message.number() == wish.number) {
+                } else if (isOwn && wish != null && message.step() == Step.WANT && message.number() == wish.number) {
                     wish.place = index;
                 }
             }
