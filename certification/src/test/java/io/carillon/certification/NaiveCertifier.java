@@ -5,9 +5,11 @@ package io.carillon.certification;
 
 import io.carillon.wsrep.KeyType;
 import io.carillon.wsrep.WriteSetFlags;
+import io.carillon.wsrep.WriteSetLayout;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -19,8 +21,8 @@ public final class NaiveCertifier {
     private static final char[][] TABLE = {"NNDD".toCharArray(), "NNDC".toCharArray(), "DDCC".toCharArray(), "CCCC".toCharArray()};
     private static final int NOT_REFERRED_TO = -1;
 
-    /** {@code hashes} and {@code types}: the keys that it is found by. */
-    private record Committed(long seqno, TestWriteSet writeSet, long[] hashes, byte[] types) {
+    /** {@code hashes} and {@code types}: the keys that it is found by. {@code room}: how many keys it counts for. */
+    private record Committed(long seqno, TestWriteSet writeSet, long[] hashes, byte[] types, int room) {
     }
 
     private final CertifierConfig config;
@@ -86,6 +88,9 @@ public final class NaiveCertifier {
             verdict.conflictSeqno = conflict;
             return verdict;
         }
+        if (failsByProbe(writeSet, verdict)) {
+            return verdict;
+        }
         commit(seqno, writeSet);
         verdict.reason = Verdict.Reason.PASSED;
         if ((writeSet.flags & WriteSetFlags.IMPLICIT_DEPS) != 0) {
@@ -93,6 +98,28 @@ public final class NaiveCertifier {
         }
         verdict.dependsOn = isolated || (writeSet.flags & WriteSetFlags.PA_UNSAFE) != 0 ? seqno - 1 : Math.max(depends, floor);
         return verdict;
+    }
+
+    /** The verdict names what the first final probe has met, or else what the last probe has. */
+    private boolean failsByProbe(final TestWriteSet writeSet, final Verdict verdict) {
+        for (final TestProbe probe : writeSet.probes) {
+            final long met = history.stream().filter(earlier -> meets(probe, earlier, writeSet)).mapToLong(Committed::seqno).max()
+                .orElse(floor);
+            if (met > probe.since()) {
+                verdict.reason = probe.isFinal() ? Verdict.Reason.KEY_CONFLICT : Verdict.Reason.OUTDATED;
+                verdict.conflictSeqno = met;
+                if (probe.isFinal()) {
+                    break;
+                }
+            }
+        }
+        return verdict.conflictSeqno >= 0;
+    }
+
+    private static boolean meets(final TestProbe probe, final Committed earlier, final TestWriteSet writeSet) {
+        final boolean isOwn = earlier.writeSet.originMsb == writeSet.originMsb && (earlier.writeSet.flags & WriteSetFlags.ISOLATION) == 0;
+        return (probe.countsOwn() || !isOwn) && (probe.hash() == WriteSetLayout.ANY_KEY || IntStream.range(0, earlier.hashes.length)
+            .anyMatch(i -> earlier.hashes[i] == probe.hash() && earlier.types[i] >= probe.weakest().code()));
     }
 
     /** An entry that brings nothing. */
@@ -107,7 +134,9 @@ public final class NaiveCertifier {
 
     private void commit(final long seqno, final TestWriteSet writeSet) {
         final Map<Long, KeyType> keys = entered(writeSet);
-        while (historyKeys + keys.size() > config.keysMax() && floor < seqno - 1) {
+        final boolean isHuge = writeSet.keys.size() > config.keysPerWriteSetMax();
+        final int room = isHuge ? keys.size() : Math.min(keys.size() + writeSet.probes.size(), config.keysMax());
+        while (historyKeys + room > config.keysMax() && floor < seqno - 1) {
             floor++;
             forgetBelow();
         }
@@ -118,8 +147,8 @@ public final class NaiveCertifier {
             hashes[n] = key.getKey();
             types[n++] = (byte) key.getValue().code();
         }
-        history.add(new Committed(seqno, writeSet, hashes, types));
-        historyKeys += keys.size();
+        history.add(new Committed(seqno, writeSet, hashes, types, room));
+        historyKeys += room;
         if ((writeSet.flags & (WriteSetFlags.ISOLATION | WriteSetFlags.PA_UNSAFE)) != 0) {
             lastUnsafe = seqno;
         }
@@ -128,7 +157,7 @@ public final class NaiveCertifier {
     /** What is not above the floor does not count. */
     private void forgetBelow() {
         while (!history.isEmpty() && history.getFirst().seqno <= floor) {
-            historyKeys -= history.removeFirst().hashes.length;
+            historyKeys -= history.removeFirst().room;
         }
     }
 

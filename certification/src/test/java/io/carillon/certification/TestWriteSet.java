@@ -9,6 +9,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.carillon.wsrep.KeyType;
 import io.carillon.wsrep.Seqno;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,23 +20,34 @@ public final class TestWriteSet {
     final long previousSeqno;
     final long originMsb;
     final Map<Long, KeyType> keys;
+    final List<TestProbe> probes;
     final UnsafeBuffer bytes;
     final WriteSetFlyweight flyweight = new WriteSetFlyweight();
 
     public TestWriteSet(final long originMsb, final int flags, final long lastSeen, final long previousSeqno,
         final Map<Long, KeyType> keys) {
+        this(originMsb, flags, lastSeen, previousSeqno, keys, List.of());
+    }
+
+    public TestWriteSet(final long originMsb, final int flags, final long lastSeen, final long previousSeqno,
+        final Map<Long, KeyType> keys, final List<TestProbe> probes) {
+        this.probes = probes;
         this.originMsb = originMsb;
         this.flags = flags;
         this.lastSeen = lastSeen;
         this.previousSeqno = previousSeqno;
         this.keys = new LinkedHashMap<>(keys);
-        bytes = new UnsafeBuffer(new byte[HEADER_LENGTH + keys.size() * KEY_LENGTH]);
+        bytes = new UnsafeBuffer(new byte[HEADER_LENGTH + (probes.size() + keys.size()) * KEY_LENGTH]);
         bytes.putInt(MAGIC_OFFSET, MAGIC, LITTLE_ENDIAN);
         bytes.putInt(FLAGS_OFFSET, flags, LITTLE_ENDIAN);
         bytes.putLong(LAST_SEEN_OFFSET, lastSeen, LITTLE_ENDIAN);
         bytes.putLong(PREVIOUS_SEQNO_OFFSET, previousSeqno, LITTLE_ENDIAN);
-        bytes.putInt(KEY_COUNT_OFFSET, keys.size(), LITTLE_ENDIAN);
+        bytes.putInt(KEY_COUNT_OFFSET, probes.size() + keys.size(), LITTLE_ENDIAN);
         int at = HEADER_LENGTH;
+        for (final TestProbe probe : probes) {
+            probe.put(bytes, at);
+            at += KEY_LENGTH;
+        }
         int table = 0;
         for (final Map.Entry<Long, KeyType> key : this.keys.entrySet()) {
             bytes.putLong(at + KEY_HASH_OFFSET, key.getKey(), LITTLE_ENDIAN);

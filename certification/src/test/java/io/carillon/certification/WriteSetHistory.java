@@ -6,9 +6,11 @@ package io.carillon.certification;
 import io.carillon.wsrep.KeyType;
 import io.carillon.wsrep.Seqno;
 import io.carillon.wsrep.WriteSetFlags;
+import io.carillon.wsrep.WriteSetLayout;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Random write sets that collide often: few keys, in few places of few partitions, few origins, some far behind. */
 final class WriteSetHistory {
@@ -50,6 +52,15 @@ final class WriteSetHistory {
         }
         final int behind = random.nextInt(10) == 0 ? random.nextInt(window + 10) : random.nextInt(12);
         final long previous = random.nextInt(10) == 0 ? Math.max(1, seqno - 1 - random.nextInt(20)) : Seqno.UNDEFINED;
-        return new TestWriteSet(random.nextInt(origins), flags, Math.max(-1, seqno - 1 - behind), Math.min(previous, seqno - 1), keys);
+        final int probes = (flags & WriteSetFlags.ISOLATION) == 0 && random.nextInt(4) == 0 ? 1 + random.nextInt(4) : 0;
+        return new TestWriteSet(random.nextInt(origins), flags, Math.max(-1, seqno - 1 - behind), Math.min(previous, seqno - 1), keys,
+            Stream.generate(() -> probe(seqno)).limit(probes).toList());
+    }
+
+    private TestProbe probe(final long seqno) {
+        final long hash = random.nextInt(10) == 0 ? WriteSetLayout.ANY_KEY : hashes[random.nextInt(hashes.length)];
+        final int behind = random.nextInt(random.nextInt(10) == 0 ? window + 10 : 12);
+        return new TestProbe(hash, Math.max(0, seqno - 1 - behind), KeyType.of(random.nextInt(4)), random.nextInt(4) == 0,
+            random.nextInt(3) == 0);
     }
 }
