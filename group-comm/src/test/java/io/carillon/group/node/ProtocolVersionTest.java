@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.group.ProtocolRange;
+import io.carillon.group.ring.RingConfig;
 import io.carillon.group.transport.TransportConfig;
 import io.carillon.group.transport.tcp.MeshNode;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,6 +28,7 @@ class ProtocolVersionTest {
     private static final ProtocolRange OLD = new ProtocolRange(1, 1);
     private static final ProtocolRange NEW = new ProtocolRange(1, 2);
     private static final ProtocolRange LATER = new ProtocolRange(2, 3);
+    private static final ProtocolRange FIRST_RELEASE = new ProtocolRange(1, ProtocolRange.ONE_SERVER - 1);
 
     @Test
     void theViewSpeaksWhatItsOldestMemberDoes() throws Exception {
@@ -76,6 +80,51 @@ class ProtocolVersionTest {
             b.until(() -> b.delivered.size() == 1000);
             assertEquals(epoch, a.on(() -> a.node.view().epoch()));
             assertTrue(c.on(() -> c.node.view() == null || !c.node.view().primary()));
+        }
+    }
+
+    @Test
+    void theFirstReleaseStaysOutUntilAMemberTakesTheGroupBack() throws Exception {
+        try (TestNode a = new TestNode("a", LOOPBACK); TestNode b = new TestNode("b", LOOPBACK); TestNode c = new TestNode("c", LOOPBACK)) {
+            a.join(true);
+            b.join(false, a);
+            awaitProtocol(ProtocolRange.OWN.newest(), a, b);
+            speaks(c, FIRST_RELEASE).join(false, a, b);
+            c.until(() -> c.node.describe().toString().contains("speaks another protocol version"));
+            assertEquals(2, a.on(() -> a.node.view().members().size()));
+            b.on(() -> {
+                b.node.linksSpeak(ProtocolRange.OWN);
+                return null;
+            });
+            replace(b, new ProtocolRange(ProtocolRange.OWN.oldest(), FIRST_RELEASE.newest()), a);
+            awaitProtocol(FIRST_RELEASE.newest(), a, b, c);
+        }
+    }
+
+    /** The link outlasts the hang, so no handshake would judge it again. */
+    @Test
+    @Tag("full")
+    void theFirstReleaseDoesNotReturnOverItsOldLink() throws Exception {
+        final CountDownLatch hangs = new CountDownLatch(1);
+        try (TestNode a = new TestNode("a", LOOPBACK); TestNode b = new TestNode("b", LOOPBACK); TestNode c = new TestNode("c", LOOPBACK)) {
+            speaks(c, FIRST_RELEASE).join(true);
+            a.join(false, c);
+            b.join(false, c);
+            awaitProtocol(FIRST_RELEASE.newest(), a, b, c);
+            for (final TestNode node : List.of(a, b)) {
+                node.on(() -> {
+                    node.node.ringConfig(RingConfig.defaults(node.name));
+                    return null;
+                });
+            }
+            try {
+                c.hang(hangs);
+                awaitProtocol(ProtocolRange.OWN.newest(), a, b);
+            } finally {
+                hangs.countDown();
+            }
+            c.until(() -> c.node.describe().toString().contains("speaks another protocol version"));
+            assertEquals(2, a.on(() -> a.node.view().members().size()));
         }
     }
 
