@@ -38,6 +38,11 @@ public abstract class PassingListener implements GroupListener {
     }
 
     @Override
+    public void onLease(final long seqno, final long until) {
+        next.onLease(seqno, until);
+    }
+
+    @Override
     public void onHistoryDiffers(final String what) {
         next.onHistoryDiffers(what);
     }

@@ -96,6 +96,13 @@ public final class SharedPositions {
         SEQNO.setVolatile(memory, LEASE_END_OFFSET, end);
     }
 
+    /** The seqno that a fresh read of {@code reader} must see at {@code now}, as the provider finds it; -1 without a lease. */
+    public long leased(final long reader, final long now) {
+        final boolean holds = (long) SEQNO.getAcquire(memory, READER_OFFSET) == reader
+            && now < (long) SEQNO.getVolatile(memory, LEASE_END_OFFSET);
+        return holds ? (long) SEQNO.getAcquire(memory, NEEDED_OFFSET) : Seqno.UNDEFINED;
+    }
+
     /** Nothing is known. */
     public void forget() {
         certified(Seqno.UNDEFINED);

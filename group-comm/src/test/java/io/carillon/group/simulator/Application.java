@@ -25,6 +25,10 @@ interface Application {
 
     void barrierAnswered(long number, long index);
 
+    /** See {@link io.carillon.group.ring.RingEffects#lease}. */
+    default void lease(final long seqno, final long until) {
+    }
+
     void rejected(long originSeq, long reason);
 
     /** Everything up to {@code index} is stable; {@code before} was, of this log, when last told. */

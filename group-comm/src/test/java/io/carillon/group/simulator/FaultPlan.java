@@ -41,6 +41,7 @@ final class FaultPlan {
     private final Xoshiro256 filters;
     private final Xoshiro256 outages;
     private boolean over;
+    private long jumpedAt = -1;
 
     FaultPlan(final Simulator simulator, final SwarmOptions options, final Xoshiro256 crash, final Xoshiro256 network,
         final Xoshiro256 purge, final Xoshiro256 extreme, final Xoshiro256 paths, final Xoshiro256 filters, final Xoshiro256 outages) {
@@ -80,7 +81,7 @@ final class FaultPlan {
             default -> options.leaveEvery();
         };
         if (every > 0) {
-            simulator.schedule(randomOf(kind).exponential(every) + 1, EventKind.FAULT, 0, kind, 0, null);
+            simulator.schedule(randomOf(kind).exponential(every / simulator.haste()) + 1, EventKind.FAULT, 0, kind, 0, null);
         }
     }
 
@@ -265,9 +266,15 @@ final class FaultPlan {
         }
     }
 
+    /** The virtual time since some node's clock has jumped. */
+    long sinceJump() {
+        return jumpedAt < 0 ? Long.MAX_VALUE : simulator.now() - jumpedAt;
+    }
+
     private void jump() {
         final long by = extreme.exponential(options.extremes().jumpMean()) + 1;
         final SimulatedNode node = simulator.node(extreme.below(options.nodes()));
+        jumpedAt = simulator.now();
         EventDispatcher.attempt(node, () -> node.clockJumps(by));
     }
 

@@ -99,6 +99,11 @@ final class HostedApplication implements Application {
     }
 
     @Override
+    public void lease(final long seqno, final long until) {
+        listener.onLease(seqno, until);
+    }
+
+    @Override
     public void historyDiffers(final String what) {
         events.historyDiffers(what);
     }
@@ -240,6 +245,13 @@ final class HostedApplication implements Application {
         @Override
         public long barrier() {
             return isMember ? node.core().barrier(node.local()) : RingResult.CLOSED;
+        }
+
+        @Override
+        public void lease(final long askedAt) {
+            if (isMember) {
+                node.core().lease(node.local(), askedAt);
+            }
         }
 
         @Override

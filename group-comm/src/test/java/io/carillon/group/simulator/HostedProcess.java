@@ -127,6 +127,11 @@ final class HostedProcess implements NodeProcess {
     }
 
     @Override
+    public long sinceClockJump() {
+        return simulator.faults().sinceJump();
+    }
+
+    @Override
     public void later(final long delayNs, final Runnable task) {
         simulator.schedule(delayNs, EventKind.TASK, node.number(), node.life(), 0, task);
     }

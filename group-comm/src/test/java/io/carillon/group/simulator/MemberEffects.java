@@ -160,6 +160,12 @@ final class MemberEffects implements RingEffects, SimulatedLog.Observer {
     }
 
     @Override
+    public void lease(final long seqno, final long until) {
+        node.trace().add(simulator.now(), simulator.eventNumber(), "lease", seqno, until == NO_LEASE ? -1 : until - node.local(), 0);
+        node.application().lease(seqno, until);
+    }
+
+    @Override
     public void left() {
         departed = true;
         simulator.narrator().happened(node.number(), "left");

@@ -13,6 +13,9 @@ public interface NodeProcess {
     /** What its clock shows, nanoseconds. */
     long local();
 
+    /** Nanoseconds since the clock of any node has jumped ahead. */
+    long sinceClockJump();
+
     /** Runs {@code task} as an input of the process, {@code delayNs} from now, and after its pause if it is paused then. */
     void later(long delayNs, Runnable task);
 

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * Nodes that stay dead, paused or cut off for good, while the others, the <em>core</em>, must go on without them. Each link between a
@@ -146,7 +147,7 @@ final class Outsiders {
      * from there. A core without one waits for an outsider, who alone can give it a snapshot.
      */
     private boolean hasState(final List<RingView> known) {
-        return hasState(known, longestLog());
+        return hasState(known, longestLog(), _ -> true);
     }
 
     /** The log with which the core goes on; what is purged there, nobody gets from a shorter one either. */
@@ -161,13 +162,13 @@ final class Outsiders {
         return longest;
     }
 
-    private boolean hasState(final List<RingView> known, final SimulatedLog longest) {
+    private boolean hasState(final List<RingView> known, final SimulatedLog longest, final Predicate<SimulatedNode> counts) {
         for (int i = 0; i < kinds.length; i++) {
             final SimulatedNode node = simulator.node(i);
             if (node.hosted() == null) {
                 return true;
             }
-            if (kinds[i] == null && isVoterOfAll(known, node) && node.log().endSeqno() >= longest.baseSeqno()
+            if (kinds[i] == null && counts.test(node) && isVoterOfAll(known, node) && node.log().endSeqno() >= longest.baseSeqno()
                 && node.hosted().host().hasDataOf(node.log().baseSeqno())) {
                 return true;
             }
@@ -244,7 +245,9 @@ final class Outsiders {
         }
         final SimulatedLog longest = longestLog(); // the node keeps its own
         kinds[number] = Kind.DEAD;
-        final boolean isNeeded = !hasState(knownToCore(), longest);
+        final List<RingView> known = knownToCore();
+        // A node that has forgotten its id returns without a vote, and its log may be given up.
+        final boolean isNeeded = !hasState(known, longest, node -> !node.forgotten());
         kinds[number] = null;
         if (!isNeeded) {
             simulator.note(number, "server-emptied", 0, 0, 0);

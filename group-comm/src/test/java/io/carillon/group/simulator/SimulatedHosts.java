@@ -5,6 +5,7 @@ package io.carillon.group.simulator;
 
 import io.carillon.group.EntryKind;
 import io.carillon.group.MemberId;
+import io.carillon.group.ring.RingCore;
 
 /**
  * What a simulation of more than the ring brings along: a disk and the layer above the member for each node, and an
@@ -30,6 +31,21 @@ public interface SimulatedHosts {
 
     /** How far before its view a joiner's log must reach, seqnos: {@link io.carillon.group.ring.RingConfig#certificationWindow}. */
     int certificationWindow();
+
+    /** Makes the members' cores. */
+    default CoreFactory cores() {
+        return RingCore::new;
+    }
+
+    /** Tells whether members ask for leases. Only then does a new process wait for former ones, so that older seeds keep their meaning. */
+    default boolean hasLeases() {
+        return false;
+    }
+
+    /** How many times as often faults come as the seed says. Short runs need more. */
+    default int haste() {
+        return 1;
+    }
 
     /** The next entry of the one history of stable entries; its checks throw. */
     void stable(long index, long seqno, MemberId origin, EntryKind kind, byte[] payload);

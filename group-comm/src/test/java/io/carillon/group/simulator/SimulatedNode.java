@@ -83,7 +83,7 @@ final class SimulatedNode {
         leaving = false;
         memberships++;
         effects.begin();
-        core = simulator.newCore(simulator.ringOf(number, memberships), states.kept(), log, effects);
+        core = simulator.newCore(simulator.ringOf(number, memberships), states.kept(), log, effects, local());
     }
 
     /** Its member has left, and the process joins once more, as the incarnation that it is. */

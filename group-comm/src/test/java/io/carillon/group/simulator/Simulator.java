@@ -108,7 +108,8 @@ public final class Simulator {
     /** The same with {@code hosts} on the nodes, and without some kinds of trouble. */
     public static SimulationReport run(final long seed, final long leastEvents, final long leastMessages, final SimulatedHosts hosts,
         final Set<Trouble> without) {
-        return new Simulator(seed, Trouble.leftOut(without, SwarmOptions.draw(seed)), RingCore::new, hosts).run(leastEvents, leastMessages);
+        final SwarmOptions options = Trouble.leftOut(without, SwarmOptions.draw(seed));
+        return new Simulator(seed, options, hosts.cores(), hosts).run(leastEvents, leastMessages);
     }
 
     SimulationReport run(final long leastEvents, final long leastMessages) {
@@ -239,8 +240,12 @@ public final class Simulator {
         return options.ringOf(node, nth, hosts == null ? options.ring().certificationWindow() : hosts.certificationWindow());
     }
 
-    RingCore newCore(final RingConfig config, final RingState restored, final RingLog log, final RingEffects effects) {
-        return cores.create(config, restored, log, effects);
+    RingCore newCore(final RingConfig config, final RingState restored, final RingLog log, final RingEffects effects, final long local) {
+        final RingCore core = cores.create(config, restored, log, effects);
+        if (hosts != null && hosts.hasLeases() && restored.promisedEpoch() > 0) {
+            core.followsFormerProcess(local);
+        }
+        return core;
     }
 
     /** Null where disk and application are models. */
@@ -351,6 +356,14 @@ public final class Simulator {
 
     SimulatedNetwork network() {
         return network;
+    }
+
+    int haste() {
+        return hosts == null ? 1 : hosts.haste();
+    }
+
+    FaultPlan faults() {
+        return faults;
     }
 
     Outsiders outsiders() {

@@ -48,6 +48,8 @@ class NodeBugTest {
     private static void run(final NodeBug sought, final NodeBug planted, final long seed) {
         if (sought == NodeBug.FAILED_WRITE_SET_SKIPPED || sought == NodeBug.OUTCOME_NOT_COMPARED) {
             NodeRuns.runWithFailingAppliers(seed, NodeRuns.FEW_EVENTS, planted);
+        } else if (sought.compareTo(NodeBug.LEASE_HOLDERS_NOT_AWAITED) >= 0) {
+            NodeRuns.runAsOneServer(seed, NodeRuns.ONE_SERVER_EVENTS, planted, Set.of());
         } else {
             NodeRuns.run(seed, NodeRuns.EVENTS, planted, without(sought));
         }

@@ -19,6 +19,7 @@ final class NodeRuns {
     static final long EVENTS = 20_000;
     static final long MESSAGES = 200;
     static final long FEW_EVENTS = 1_500;
+    static final long ONE_SERVER_EVENTS = 3_000;
 
     private NodeRuns() {
     }
@@ -48,6 +49,14 @@ final class NodeRuns {
         Simulator.run(seed, events, 0, nodes,
             Set.of(Trouble.UPGRADES, Trouble.OUTSIDERS, Trouble.EXTREMES, Trouble.LOAD, Trouble.ROTATION));
         return nodes.observedFailures().marks();
+    }
+
+    /** Runs {@code seed} with clients that read under leases and take named locks, and gives what has happened. */
+    static Set<ObservedOneServer.Mark> runAsOneServer(final long seed, final long events, final NodeBug bug, final Set<String> without) {
+        final SimulatedNodes nodes = new SimulatedNodes(seed, bug, nodeTrouble(without));
+        nodes.actAsOneServer();
+        Simulator.run(seed, events, 0, nodes, Trouble.of(without));
+        return nodes.observedOneServer().marks();
     }
 
     /** Those of {@code names} that are of whole nodes. */

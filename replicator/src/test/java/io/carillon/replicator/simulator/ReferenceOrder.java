@@ -7,6 +7,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.carillon.certification.CertifierConfig;
 import io.carillon.certification.NaiveCertifier;
+import io.carillon.certification.TestProbe;
 import io.carillon.certification.TestWriteSet;
 import io.carillon.certification.Verdict;
 import io.carillon.certification.WriteSetFlyweight;
@@ -18,17 +19,18 @@ import io.carillon.group.RingMember;
 import io.carillon.group.message.Configuration;
 import io.carillon.replicator.message.OrderedControls;
 import io.carillon.wsrep.KeyType;
-import io.carillon.wsrep.Seqno;
 import io.carillon.wsrep.WriteSetFlags;
 import io.carillon.wsrep.WriteSetLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -69,6 +71,8 @@ final class ReferenceOrder {
 
     private final CertifierConfig config;
     private final NodeMarks marks;
+    private final ObservedOneServer observed;
+    private final LongFunction<List<TestProbe>> probes;
     private final NaiveCertifier certifier;
     private final OrderedControls controls = new OrderedControls();
     private final List<Step> steps = new ArrayList<>();
@@ -76,12 +80,17 @@ final class ReferenceOrder {
     private final Map<Call, Fragments> open = new LinkedHashMap<>();
     private final Map<UUID, Set<Long>> ordered = new LinkedHashMap<>();
     private final Map<UUID, Set<Long>> neverOrdered = new LinkedHashMap<>();
+    /** The members of the latest view, with the seqno since which each has been in all views. */
+    private final Map<MemberId, Long> presentSince = new HashMap<>();
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private final WriteSetFlyweight writeSet = new WriteSetFlyweight();
     private UUID group;
     private long acknowledged;
 
-    ReferenceOrder(final CertifierConfig config, final NodeMarks marks) {
+    ReferenceOrder(final CertifierConfig config, final NodeMarks marks, final ObservedOneServer observed,
+        final LongFunction<List<TestProbe>> probes) {
+        this.probes = probes;
+        this.observed = observed;
         this.config = config;
         this.marks = marks;
         certifier = new NaiveCertifier(config, 0);
@@ -119,7 +128,9 @@ final class ReferenceOrder {
         final Set<MemberId> present = new HashSet<>();
         for (final RingMember member : Configuration.viewOf(entry).members()) {
             present.add(member.id());
+            presentSince.putIfAbsent(member.id(), seqno);
         }
+        presentSince.keySet().retainAll(present);
         open.keySet().removeIf(call -> !present.contains(call.origin));
         certifier.skip(seqno);
         add(seqno, Step.ofView(seqno, mix(digest(seqno - 1), seqno)));
@@ -152,19 +163,24 @@ final class ReferenceOrder {
                 + writeSet.fragmentCount() + " fragments");
         }
         final byte[] sections = sections(new Call(origin, call), payload, length);
-        if (sections == null) {
-            marks.hit(NodeMark.LARGE_REFUSED);
+        if (sections == null || writeSet.previousSeqno() >= 0 && presentSince.getOrDefault(origin, seqno) > writeSet.previousSeqno()) {
+            if (sections == null) {
+                marks.hit(NodeMark.LARGE_REFUSED);
+            } else {
+                observed.marks().add(ObservedOneServer.Mark.HOLDER_FENCED);
+            }
             certifier.skip(seqno);
             add(seqno, Step.refused(seqno, session, call, digest(seqno - 1)));
             return;
         }
         final Verdict verdict = certifier.certify(seqno, new TestWriteSet(session.getMostSignificantBits(), writeSet.flags(),
-            writeSet.lastSeen(), Seqno.UNDEFINED, keys(sections)));
+            writeSet.lastSeen(), writeSet.previousSeqno(), keys(sections, probes.apply(call).size()), probes.apply(call)));
         mark(verdict);
         if (!verdict.commits()) {
             add(seqno, Step.refused(seqno, session, call, digest(seqno - 1)));
             return;
         }
+        observed.commits(call, seqno);
         final UnsafeBuffer data = new UnsafeBuffer(sections);
         commit(seqno, session, call, verdict.dependsOn, data, (int) writeSet.dataPosition());
     }
@@ -172,6 +188,8 @@ final class ReferenceOrder {
     private void mark(final Verdict verdict) {
         if (verdict.reason == Verdict.Reason.KEY_CONFLICT) {
             marks.hit(at(verdict.conflictSeqno).isolated ? NodeMark.CONFLICT_WITH_ISOLATED : NodeMark.CONFLICT);
+        } else if (verdict.reason == Verdict.Reason.OUTDATED) {
+            observed.marks().add(ObservedOneServer.Mark.FAILED_BY_PROBE);
         } else if (verdict.reason == Verdict.Reason.BEHIND_INDEX) {
             marks.hit(NodeMark.BEHIND_INDEX);
         } else if (verdict.commits() && writeSet.fragmentCount() > 0) {
@@ -222,10 +240,10 @@ final class ReferenceOrder {
         return all;
     }
 
-    private Map<Long, KeyType> keys(final byte[] sections) {
+    private Map<Long, KeyType> keys(final byte[] sections, final int first) {
         final UnsafeBuffer bytes = new UnsafeBuffer(sections);
         final Map<Long, KeyType> keys = new LinkedHashMap<>();
-        for (int i = 0; i < writeSet.keyCount(); i++) {
+        for (int i = first; i < writeSet.keyCount(); i++) {
             final int key = i * WriteSetLayout.KEY_LENGTH;
             keys.put(bytes.getLong(key + WriteSetLayout.KEY_HASH_OFFSET, LITTLE_ENDIAN),
                 KeyType.of(bytes.getInt(key + WriteSetLayout.KEY_META_OFFSET, LITTLE_ENDIAN) & WriteSetLayout.KEY_TYPE_MASK));
@@ -257,6 +275,15 @@ final class ReferenceOrder {
     /** Highest write that any client was told is committed. */
     long acknowledged() {
         return acknowledged;
+    }
+
+    /** The latest write set up to {@code seqno} that has changed rows; 0: none. */
+    long latestCommit(final long seqno) {
+        long found = Math.max(0, seqno);
+        while (found > 0 && at(found).rows.length == 0) {
+            found--;
+        }
+        return found;
     }
 
     /** Last stable seqno. */

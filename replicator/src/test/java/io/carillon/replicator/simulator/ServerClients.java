@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** The clients of one server process: what they write and read, and what they were told. */
@@ -113,10 +114,30 @@ final class ServerClients {
         return true;
     }
 
+    /**
+     * Writes for the holder of a named lock that was granted at {@code grantSeqno}; {@code begun} gets the call before it is made. It
+     * changes no row, since a conflict would hide a second holder.
+     */
+    void writeAsHolder(final long grantSeqno, final LongConsumer begun) {
+        final int set = tables.setOf(0);
+        if (!server.isOpen() || server.ddl().holds(set)) {
+            return;
+        }
+        final long call = newCall();
+        final byte[] data = RowData.encode(new int[0], new long[0], 0);
+        builder.begin(WriteSetFlags.TRX_START | WriteSetFlags.TRX_END).ids(call, 1).lastSeen(server.ddl().lastSeen(set))
+            .previousSeqno(grantSeqno).key(KeyType.SHARED, DATABASE, tables.nameOf(0)).data(new UnsafeBuffer(data), 0, data.length);
+        open.put(call, new int[0]);
+        named.put(call, set);
+        begun.accept(call);
+        submit(call);
+    }
+
     /** Sends what the builder has, at once or after a DDL statement. */
     private void submit(final long call) {
-        final byte[] bytes = new byte[builder.build()];
-        builder.buffer().getBytes(0, bytes);
+        final byte[] built = new byte[builder.build()];
+        builder.buffer().getBytes(0, built);
+        final byte[] bytes = isolated.contains(call) ? built : host.nodes().oneServer().withProbe(call, built);
         server.ddl().clients().send(call, tables(call), () -> {
             awaited.add(call);
             server.replicator().submit(call, new UnsafeBuffer(bytes), 0, bytes.length);
@@ -308,6 +329,7 @@ final class ServerClients {
         if (commit) {
             order.acknowledged(seqno);
             host.nodes().observedFailures().acknowledged(seqno);
+            host.nodes().observedOneServer().judgeLeases();
         }
     }
 

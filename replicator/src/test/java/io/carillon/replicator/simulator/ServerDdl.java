@@ -324,7 +324,7 @@ final class ServerDdl {
     }
 
     /** Tells whether the server's position is beyond a statement that has not ended. */
-    private boolean isOpen() {
+    boolean isOpen() {
         return isRunning() && table.seqno() >= latest.seqno;
     }
 

@@ -9,12 +9,14 @@ import io.carillon.group.DurableRingLog;
 import io.carillon.group.Group;
 import io.carillon.group.GroupListener;
 import io.carillon.group.MemberId;
+import io.carillon.group.PassingListener;
 import io.carillon.group.ring.RingState;
 import io.carillon.group.simulator.NodeProcess;
 import io.carillon.group.simulator.SimulatedHost;
 import io.carillon.group.simulator.UpperLayer;
 import io.carillon.group.simulator.Xoshiro256;
 import io.carillon.replicator.Replicator;
+import io.carillon.wsrep.SharedPositions;
 
 /**
  * A node as it is: the production log, node state, verdicts and replicator, over a simulated disk and below a simulated
@@ -35,6 +37,7 @@ final class ServerHost implements SimulatedHost, UpperLayer {
     private final int feedMax;
     private final LoneDeaths loneDeaths;
     private final Operations operations;
+    private final SharedPositions shared = SharedPositions.unshared();
     private NodeProcess process;
     private Replicator replicator;
     private SimulatedServer server;
@@ -85,6 +88,18 @@ final class ServerHost implements SimulatedHost, UpperLayer {
     /** The data has the effect of every seqno up to {@code seqno}. */
     void completed(final long seqno) {
         completed = Math.max(completed, seqno);
+    }
+
+    /** The memory that the node's sidecars share with its servers. */
+    SharedPositions shared() {
+        return shared;
+    }
+
+    /** See {@link ServerLease#judge}. */
+    void judgeLease() {
+        if (server != null) {
+            server.lease().judge();
+        }
     }
 
     ServerTable table() {
@@ -273,6 +288,7 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         if (nodes.journals() != null || nodes.archive().isPresent()) {
             replicator.journalIn(opened);
         }
+        replicator.share(shared);
         replicator.group(nodes.seenBy(number, group, table.seqno()));
         nodes.archive().ifPresent(place -> place.sidecarStarts(this, replicator, of));
         if (server != null) {
@@ -283,7 +299,13 @@ final class ServerHost implements SimulatedHost, UpperLayer {
         if (loneDeaths.happen() && !healed) {
             process.later(loneDeaths.nextNs(), this::serverDiesAlone);
         }
-        return nodes.hears(replicator.groupListener(), group);
+        return new PassingListener(nodes.hears(replicator.groupListener(), group)) {
+            @Override
+            public void onLease(final long seqno, final long until) {
+                super.onLease(seqno, until);
+                judgeLease();
+            }
+        };
     }
 
     private void startServer(final boolean first) {

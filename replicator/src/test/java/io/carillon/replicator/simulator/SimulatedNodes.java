@@ -14,6 +14,8 @@ import io.carillon.group.RingMember;
 import io.carillon.group.RingView;
 import io.carillon.group.ViewReader;
 import io.carillon.group.message.Configuration;
+import io.carillon.group.ring.LeaseBugs;
+import io.carillon.group.simulator.CoreFactory;
 import io.carillon.group.simulator.SimulatedHost;
 import io.carillon.group.simulator.SimulatedHosts;
 import io.carillon.group.simulator.Xoshiro256;
@@ -65,10 +67,13 @@ final class SimulatedNodes implements SimulatedHosts {
     private final ApplyFailures failures;
     private final ObservedVotes votes = new ObservedVotes(hosts.values());
     private final ObservedFailures observedFailures = new ObservedFailures(hosts.values());
+    private final ObservedOneServer observedOneServer = new ObservedOneServer(hosts.values());
+    private OneServerWorkload oneServer = OneServerWorkload.NONE;
     private @Nullable SimulatedArchive archive;
     private int lastBootstrapped = -1;
     private long seqnoAtLastBootstrap = -1;
     private long sessions;
+    private long readers;
     /** Null where the nodes keep no journals. */
     private JournalAudit journals;
     private long answeredDdl = -1;
@@ -96,7 +101,7 @@ final class SimulatedNodes implements SimulatedHosts {
         final long fateNs = Xoshiro256.stream(seed, "fates").chance(0.5) ? 0 : 10 * SECOND;
         config = new ReplicatorConfig(certifier, 0, Integer.MAX_VALUE, FOR_EVER_NS, fateNs, 0,
             ReplicatorConfig.FlowLimits.of(random.chance(0.5) ? 16 : 200));
-        order = new ReferenceOrder(certifier, marks);
+        order = new ReferenceOrder(certifier, marks, observedOneServer, call -> oneServer.probesOf(call));
         snapshots = new Snapshots(hosts::get, core, marks, Xoshiro256.stream(seed, "snapshots"), bug);
         hotRows = 1 + random.below(ReferenceOrder.ROWS);
         final double drawn = random.chance(0.5) ? random.nextDouble() * 0.6 : 0;
@@ -107,6 +112,19 @@ final class SimulatedNodes implements SimulatedHosts {
         if (!has(NodeTrouble.SNAPSHOT_FAILURES)) {
             snapshots.heal();
         }
+    }
+
+    /** Lets clients read under leases and take named locks; before the run. */
+    void actAsOneServer() {
+        oneServer = OneServerWorkload.draw(seed);
+    }
+
+    OneServerWorkload oneServer() {
+        return oneServer;
+    }
+
+    ObservedOneServer observedOneServer() {
+        return observedOneServer;
     }
 
     /** Gives the cluster a backup; before the run. */
@@ -247,6 +265,10 @@ final class SimulatedNodes implements SimulatedHosts {
         return new UUID(++sessions, 0x8000_0000_0000_0000L);
     }
 
+    long newReader() {
+        return ++readers;
+    }
+
     /** The group as the replicator of a node sees it. */
     Group seenBy(final int node, final Group group, final long position) {
         return switch (bug) {
@@ -280,6 +302,25 @@ final class SimulatedNodes implements SimulatedHosts {
         final ServerHost host = new ServerHost(this, node, Durability.parse(durability), random);
         hosts.put(node, host);
         return host;
+    }
+
+    @Override
+    public CoreFactory cores() {
+        return switch (bug) {
+            case LEASE_HOLDERS_NOT_AWAITED -> LeaseBugs.holdersNotAwaited();
+            case FORMER_LEASES_NOT_AWAITED -> LeaseBugs.formerLeasesNotAwaited();
+            default -> SimulatedHosts.super.cores();
+        };
+    }
+
+    @Override
+    public boolean hasLeases() {
+        return oneServer.happens();
+    }
+
+    @Override
+    public int haste() {
+        return oneServer.haste();
     }
 
     @Override

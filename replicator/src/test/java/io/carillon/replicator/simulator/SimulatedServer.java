@@ -14,6 +14,7 @@ import io.carillon.wsrep.RejectReason;
 import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.View;
 import io.carillon.wsrep.WsrepStatus;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,8 @@ import org.agrona.DirectBuffer;
  * applier takes its time, and whatever it is told it holds against the {@link ReferenceOrder}.
  */
 final class SimulatedServer implements ReplicatedApplication {
+    private static final int LOCK_NAMES = 2;
+
     private final NodeProcess process;
     private final ReferenceOrder order;
     private final ServerTable table;
@@ -39,7 +42,9 @@ final class SimulatedServer implements ReplicatedApplication {
     private final ObservedPositions positions;
     private final ServerFeed feed;
     private final ServerTransfers transfers;
+    private final ServerLease lease;
     private final ServerReads reads;
+    private final List<LockClient> locks = new ArrayList<>();
     private final ServerOperator operator;
     /** Calls without an answer that are made again when there is another sidecar, by their number. */
     private final Map<Long, Runnable> calls = new LinkedHashMap<>();
@@ -64,8 +69,12 @@ final class SimulatedServer implements ReplicatedApplication {
         positions = new ObservedPositions(ddl);
         feed = new ServerFeed(process, host, session, applier, clients, ddl, outcomes);
         transfers = new ServerTransfers(process, this, host, feed);
-        reads = new ServerReads(this, host);
+        lease = new ServerLease(this, process, host, feed);
+        reads = new ServerReads(this, process, host, lease);
         operator = new ServerOperator(this, host);
+        for (long name = 1; name <= LOCK_NAMES && host.nodes().oneServer().happens(); name++) {
+            locks.add(new LockClient(this, host, name));
+        }
     }
 
     UUID session() {
@@ -105,6 +114,7 @@ final class SimulatedServer implements ReplicatedApplication {
         feed.lostSidecar();
         tasks.alone();
         clients.lostSidecar();
+        locks.forEach(LockClient::lostSidecar);
         return true;
     }
 
@@ -112,6 +122,7 @@ final class SimulatedServer implements ReplicatedApplication {
     void reconnect(final Replicator other, final NodeSession hello) {
         replicator = other;
         tasks.connected();
+        lease.connected();
         other.attach(hello, this);
         ddl.attached();
         other.reconnect("group", "gcomm://somebody", "");
@@ -142,6 +153,10 @@ final class SimulatedServer implements ReplicatedApplication {
 
     ServerReads reads() {
         return reads;
+    }
+
+    ServerLease lease() {
+        return lease;
     }
 
     ServerDdl ddl() {
@@ -197,6 +212,11 @@ final class SimulatedServer implements ReplicatedApplication {
         if (table.seqno() != order.seqno() || applier.queued() > 0) {
             return "has committed " + table.seqno() + " of " + order.seqno();
         }
+        for (final LockClient client : locks) {
+            if (client.unsettled() != null) {
+                return client.unsettled();
+            }
+        }
         return reads.isWaiting() ? "has a causal read that waits" : positions.namesNoHistory() ? "has an undecided vote" : ddl.unsettled();
     }
 
@@ -214,6 +234,8 @@ final class SimulatedServer implements ReplicatedApplication {
         }
         host.completed(ddl.complete());
         reads.goOn();
+        lease.judge();
+        locks.forEach(LockClient::goOn);
         if (replicator != null && feed.isFed()) {
             replicator.progress(table.seqno(), applier.queued());
         }
@@ -316,6 +338,17 @@ final class SimulatedServer implements ReplicatedApplication {
         ddl.answered(call, status);
         outcomes.refused(call);
         process.tell("result-" + status + " " + text, call, value);
+        locks.forEach(client -> client.answered(call, status, value));
+    }
+
+    @Override
+    public void onLocksKnown(final boolean areKnown) {
+        locks.forEach(client -> client.locksKnown(areKnown));
+    }
+
+    @Override
+    public void onLocksLost() {
+        locks.forEach(LockClient::toldOfLoss);
     }
 
     @Override

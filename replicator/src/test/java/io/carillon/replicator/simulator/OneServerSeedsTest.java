@@ -1,0 +1,34 @@
+// Copyright 2026 The Carillon authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.carillon.replicator.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Short runs of whole nodes whose clients read under leases and take named locks. {@code -Dcarillon.one.seeds=N} and
+ * {@code -Dcarillon.one.first=N} choose how many seeds run from where, {@code -Dcarillon.one.events=N} makes the runs longer, and
+ * {@code -Dcarillon.one.without=LOSS,LONG_DDL} leaves trouble out.
+ */
+@Tag("simulation")
+class OneServerSeedsTest {
+    private static final long USUAL = 300;
+
+    @Test
+    void noReadIsStaleAndNoTwoHoldersCommit() {
+        final long first = Long.getLong("carillon.one.first", 1);
+        final long count = Long.getLong("carillon.one.seeds", USUAL);
+        final long events = Long.getLong("carillon.one.events", NodeRuns.ONE_SERVER_EVENTS);
+        final Set<String> without = Set.of(System.getProperty("carillon.one.without", "").split(","));
+        final Set<ObservedOneServer.Mark> missed = EnumSet.allOf(ObservedOneServer.Mark.class);
+        for (long seed = first; seed < first + count; seed++) {
+            missed.removeAll(NodeRuns.runAsOneServer(seed, events, NodeBug.NONE, without));
+        }
+        assertTrue(count < USUAL || missed.isEmpty(), "never met: " + missed);
+    }
+}
