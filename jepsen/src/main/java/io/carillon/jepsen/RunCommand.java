@@ -3,6 +3,7 @@
 
 package io.carillon.jepsen;
 
+import io.carillon.jepsen.checker.InnoDbLevel;
 import io.carillon.jepsen.checker.Model;
 import io.carillon.jepsen.cluster.AddressCluster;
 import io.carillon.jepsen.cluster.Cluster;
@@ -33,7 +34,6 @@ import io.carillon.jepsen.workload.Load;
 import io.carillon.jepsen.workload.TransactionStyle;
 import io.carillon.jepsen.workload.Workload;
 import io.carillon.wsrep.text.SavedText;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -53,6 +53,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -111,15 +112,15 @@ final class RunCommand implements Callable<Integer> {
         + " was given.")
     private String login;
 
-    @Option(names = "--serializable", description = "Transactions of the embedded store are serializable, not only snapshots.")
+    @Option(names = "--isolation", paramLabel = "LEVEL", description = "Of the clients' transactions: ${COMPLETION-CANDIDATES}. Without it"
+        + " they have the server's default, which is taken for repeatable-read. The embedded store gives snapshots for that level.")
+    private Isolation isolation;
+
+    @Option(names = "--serializable", description = "The same as --isolation serializable.")
     private boolean serializable;
 
     @Option(names = "--options", defaultValue = "", description = "Provider options of the embedded store.")
     private String options;
-
-    @Option(names = "--first-on-class-path", defaultValue = "", hidden = true, description = "Classes that nodes of the embedded store"
-        + " take instead of its own, to see that a bug is found.")
-    private String patch;
 
     @Option(names = "--directory", paramLabel = "DIR", description = "Data of the nodes and what the run leaves; it is emptied first.")
     private Path directory = Directories.usual();
@@ -141,8 +142,8 @@ final class RunCommand implements Callable<Integer> {
         + " session sees its own writes is part of --promise strong-session-snapshot-isolation.")
     private boolean declaresReadOnly;
 
-    @Option(names = "--promise", split = ",", paramLabel = "MODEL", defaultValue = "snapshot-isolation", description = "Consistency"
-        + " models that must hold.")
+    @Option(names = "--promise", split = ",", paramLabel = "MODEL", description = "Consistency models that must hold. Without it: what one"
+        + " server gives at the isolation level. For a model of snapshot isolation the suite turns on the servers' setting for that.")
     private List<String> promises;
 
     @Option(names = "--faults", split = ",", paramLabel = "FAULT", description = "What goes wrong, such as kill,pause,partition.")
@@ -200,6 +201,7 @@ final class RunCommand implements Callable<Integer> {
         final Schedule given = schedule != null ? Schedule.parse(SavedText.read(schedule))
             : Schedule.compose(new Random(seed), kinds(), nodes, TimeUnit.SECONDS.toMillis(seconds), together);
         final Schedule events = minority ? given.onMinority(new Random(seed), nodes) : given;
+        settleIsolation();
         requirePossibleLoad();
         if (endpoints != null) {
             requirePossibleEndpoints(events);
@@ -274,7 +276,35 @@ final class RunCommand implements Callable<Integer> {
         return kinds;
     }
 
+    /** Completes the promises, and the settings of servers and sessions, by what the options leave open. */
+    private void settleIsolation() {
+        if (serializable && isolation != null && isolation != Isolation.SERIALIZABLE) {
+            throw new IllegalStateException("--serializable contradicts --isolation " + isolation + ": leave one of them out");
+        }
+        if (serializable || isolation != null) {
+            isolation = serializable ? Isolation.SERIALIZABLE : isolation;
+            session = Stream.concat(Stream.of(isolation.statement()), session.stream()).toList();
+        } else {
+            isolation = Isolation.REPEATABLE_READ;
+        }
+        if (isolation == Isolation.READ_COMMITTED && (tested.embedded || load.overwritesWhatItRead() || load == Load.PREDICATE)) {
+            throw new IllegalStateException("the embedded store and the workloads bank, linearizable and predicate need snapshots: choose"
+                + " another --isolation");
+        }
+        if (promises == null) {
+            promises = tested.embedded && isolation != Isolation.SERIALIZABLE ? List.of(Isolation.SNAPSHOTS) : isolation.promises(load);
+        }
+        if (promises.stream().anyMatch(promise -> promise.endsWith("snapshot-isolation"))
+            && settings.keySet().stream().noneMatch(name -> name.contains("snapshot"))) {
+            // Each kind of server knows one of the two.
+            settings.putAll(Map.of("loose_innodb_snapshot_isolation", "ON", "loose_wsrep_snapshot_isolation", "ON"));
+        }
+    }
+
     private void requirePossibleLoad() {
+        if (tested.embedded && load.takesLocks()) {
+            throw new IllegalStateException("the embedded store has no locks: choose another --workload");
+        }
         if (rate != null && rate < 1) {
             throw new IllegalStateException("--rate " + rate + " lets clients do nothing: give 1 or more");
         }
@@ -319,10 +349,12 @@ final class RunCommand implements Callable<Integer> {
         if (inTurn && together) {
             throw new IllegalStateException("faults that overlap cannot wait for each other: leave out --in-turn or --together");
         }
-        promises.stream().filter(promise -> Model.named(promise) == null).findFirst().ifPresent(unknown -> {
-            throw new IllegalStateException("there is no consistency model '" + unknown + "', but " + Model.all());
-        });
-        promises.stream().map(Model::named).filter(model -> !load.judges(model)).findFirst().ifPresent(model -> {
+        promises.stream().filter(promise -> Model.named(promise) == null && InnoDbLevel.named(promise).isEmpty()).findFirst()
+            .ifPresent(unknown -> {
+                throw new IllegalStateException("there is no consistency model '" + unknown + "', but " + Model.all() + " and "
+                    + List.of(InnoDbLevel.values()));
+            });
+        promises.stream().map(Model::named).filter(model -> model != null && !load.judges(model)).findFirst().ifPresent(model -> {
             throw new IllegalStateException("the workload " + load.name().toLowerCase(Locale.ROOT) + " says nothing of " + model
                 + ": it looks for what snapshots forbid");
         });
@@ -402,8 +434,8 @@ final class RunCommand implements Callable<Integer> {
             return EndpointCluster.ofMariaDb(machines, directory, tested.provider.toAbsolutePath(), settings, session, endpoints);
         }
         return tested.embedded
-            ? new StoreCluster(machines, directory, serializable ? "SERIALIZABLE" : "SNAPSHOT", options,
-                patch + File.pathSeparator + System.getProperty("java.class.path"))
+            ? new StoreCluster(machines, directory, isolation == Isolation.SERIALIZABLE ? "SERIALIZABLE" : "SNAPSHOT", options,
+                System.getProperty("java.class.path"))
             : new MariaDbCluster(machines, directory, tested.provider.toAbsolutePath(), settings, session);
     }
 

@@ -52,6 +52,9 @@ class RunCommandTest {
         assertRefused("--embedded --in-turn --together", "cannot wait for each other");
         assertRefused("--embedded --faults long-ddl", "give --provider");
         assertRefused("--embedded --ballast-rows 0", "--ballast-rows 0");
+        assertRefused("--embedded --workload mutex", "has no locks");
+        assertRefused("--embedded --serializable --isolation repeatable-read", "contradicts");
+        assertRefused("--hosts db:3306 --workload bank --isolation read-committed", "need snapshots");
         assertRefused("--embedded --rate 0", "--rate 0");
         assertRefused("--embedded --keys 1", "--keys 1");
         assertRefused("--embedded --keys 100001", "--keys 100001");

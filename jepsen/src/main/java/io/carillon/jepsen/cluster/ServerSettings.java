@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 
 /**
  * The configuration file of a node. Where nothing else is asked for, MariaDB replicates with the settings of
- * {@code carillon init}: what is tested is what users are told to use. Only its snapshots differ, which use rsync.
+ * {@code carillon init}: what is tested is what users are told to use. But snapshots use rsync, and isolation stays as the server
+ * has it by default.
  */
 final class ServerSettings {
     /** The system user as whom the servers run. */
@@ -22,7 +23,6 @@ final class ServerSettings {
     static final Map<String, String> DEFAULTS = Map.of(
         "binlog_format", "ROW",
         "default_storage_engine", "InnoDB",
-        "innodb_snapshot_isolation", "ON",
         "innodb_flush_log_at_trx_commit", "1",
         "innodb_buffer_pool_size", "128M",
         "wsrep_on", "ON",
@@ -39,7 +39,6 @@ final class ServerSettings {
         "wsrep", "FORCE_PLUS_PERMANENT",
         "gtid_mode", "ON",
         "enforce_gtid_consistency", "ON",
-        "wsrep_snapshot_isolation", "ON",
         "innodb_flush_log_at_trx_commit", "1",
         "sync_binlog", "1",
         "innodb_buffer_pool_size", "128M",

@@ -37,6 +37,21 @@ public interface Session extends AutoCloseable {
     /** All texts of the keys from {@code first} to {@code last}, by key. */
     Map<Long, String> scan(String table, long first, long last);
 
+    /** Locks the row of {@code key} against all others until the transaction ends. */
+    default void lockRow(final String table, final long key) {
+        throw new UnsupportedOperationException("this database has no row locks");
+    }
+
+    /** Takes the lock of that name, which outlasts transactions. */
+    default void lockName(final String name) {
+        throw new UnsupportedOperationException("this database has no named locks");
+    }
+
+    /** Gives up all named locks, if need be by closing the session. It is never refused, so it hides no outcome of a commit. */
+    default void unlockNames() {
+        throw new UnsupportedOperationException("this database has no named locks");
+    }
+
     /** Changes a table's definition, outside of a transaction. */
     void define(String statement);
 

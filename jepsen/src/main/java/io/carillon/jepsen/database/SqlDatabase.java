@@ -25,7 +25,7 @@ public final class SqlDatabase implements Database {
      * Servers under {@code addresses} (host:port).
      *
      * @param options of the JDBC address, such as {@code user=root}.
-     * @param settings run in every new session, such as {@code SET wsrep_sync_wait=15}.
+     * @param settings run in every new session, such as {@code SET sql_mode=ANSI}.
      */
     public SqlDatabase(final List<String> addresses, final String options, final List<String> settings) {
         this.addresses = addresses;

@@ -22,6 +22,7 @@ public final class SqlSession implements Session {
     private static final Set<Integer> DEFINED_ALREADY = Set.of(1060, 1091);
 
     private static final int NOT_READY = 1047;
+    private static final int LOCK_WITHIN_S = 2;
 
     /** An error of MariaDB's guard, behind the driver's prefix. Its number 1180 otherwise stands for an unknown outcome. */
     private static final Pattern REFUSED_BY_GUARD = Pattern.compile("(\\(conn=\\d+\\) )?Carillon refuses this:");
@@ -59,9 +60,34 @@ public final class SqlSession implements Session {
 
     @Override
     public String read(final String table, final long key) {
+        return select("SELECT v FROM " + table + " WHERE k = ?", key);
+    }
+
+    @Override
+    public void lockRow(final String table, final long key) {
+        select("SELECT v FROM " + table + " WHERE k = ? FOR UPDATE", key);
+    }
+
+    @Override
+    public void lockName(final String name) {
+        if (!"1".equals(select("SELECT GET_LOCK(?, " + LOCK_WITHIN_S + ")", name))) {
+            throw new Refusal(Refusal.Outcome.FAILED, "a named lock stays in use");
+        }
+    }
+
+    @Override
+    public void unlockNames() {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("DO RELEASE_ALL_LOCKS()");
+        } catch (final SQLException e) {
+            close();
+        }
+    }
+
+    private String select(final String query, final Object parameter) {
         return ask(() -> {
-            try (PreparedStatement select = connection.prepareStatement("SELECT v FROM " + table + " WHERE k = ?")) {
-                select.setLong(1, key);
+            try (PreparedStatement select = connection.prepareStatement(query)) {
+                select.setObject(1, parameter);
                 final ResultSet rows = select.executeQuery();
                 return rows.next() ? rows.getString(1) : null;
             }

@@ -41,7 +41,6 @@ final class DdlJudge {
     Map<String, String> checkDefinitions(final int node, final Statement statement) throws SQLException {
         final DdlLedger.Acknowledged before = ledger.acknowledged();
         final Map<String, String> definitions = new LinkedHashMap<>();
-        statement.execute("SET wsrep_sync_wait = 15");
         for (final String table : tables) {
             try (ResultSet found = statement.executeQuery("SHOW CREATE TABLE " + table)) {
                 found.next();
@@ -49,7 +48,6 @@ final class DdlJudge {
             }
             ledger.contradictions(before, table, definitions.get(table)).forEach(words -> lost(node, words));
         }
-        statement.execute("SET wsrep_sync_wait = DEFAULT");
         return definitions;
     }
 

@@ -7,7 +7,7 @@ import io.carillon.jepsen.checker.Model;
 
 /** The workloads, by the names that users give. */
 public enum Load {
-    APPEND, REGISTER, FORK, SKEW, ATOMIC, LINEARIZABLE, PREDICATE, BANK, SET, COUNTER, DEFINITION, SIZE;
+    APPEND, REGISTER, FORK, SKEW, ATOMIC, LINEARIZABLE, PREDICATE, BANK, SET, COUNTER, DEFINITION, SIZE, MUTEX, NAMED;
 
     /** Tells whether what it finds breaks {@code model}: some look for what only snapshots forbid. */
     public boolean judges(final Model model) {
@@ -16,10 +16,20 @@ public enum Load {
         return hasSnapshots || this != BANK && this != PREDICATE;
     }
 
+    /** Tells whether clients write what they have computed from a plain read, which goes wrong wherever updates can be lost. */
+    public boolean overwritesWhatItRead() {
+        return this == BANK || this == LINEARIZABLE;
+    }
+
+    /** Tells whether clients keep each other out by locks of a server. */
+    public boolean takesLocks() {
+        return this == MUTEX || this == NAMED;
+    }
+
     /** Tells whether it follows all of a {@link TransactionStyle}; the others have keys and transactions of their own kind. */
     public boolean hasStyle() {
         return switch (this) {
-            case APPEND, REGISTER, FORK, SKEW, ATOMIC, DEFINITION, SIZE -> true;
+            case APPEND, REGISTER, FORK, SKEW, ATOMIC, DEFINITION, SIZE, MUTEX, NAMED -> true;
             case LINEARIZABLE, PREDICATE, BANK, SET, COUNTER -> false;
         };
     }
@@ -40,6 +50,8 @@ public enum Load {
             case DEFINITION -> new DisturbedWorkload(new TransactionWorkload(false, Shape.MIXED, style),
                 DisturbedWorkload.Weight.DEFINITION);
             case SIZE -> new DisturbedWorkload(new TransactionWorkload(false, Shape.MIXED, style), DisturbedWorkload.Weight.SIZE);
+            case MUTEX -> new LockedWorkload(LockedWorkload.Lock.ROW, style);
+            case NAMED -> new LockedWorkload(LockedWorkload.Lock.NAME, style);
             case LINEARIZABLE -> new LinearizableWorkload();
             case PREDICATE -> new PredicateWorkload(style.pauseMaxNs());
             case BANK -> new BankWorkload();

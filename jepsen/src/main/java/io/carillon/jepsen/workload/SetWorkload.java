@@ -4,6 +4,7 @@
 package io.carillon.jepsen.workload;
 
 import io.carillon.jepsen.checker.Anomaly;
+import io.carillon.jepsen.checker.InnoDbLevel;
 import io.carillon.jepsen.database.Session;
 import io.carillon.jepsen.history.Operation;
 import java.util.ArrayList;
@@ -94,8 +95,8 @@ public final class SetWorkload implements Workload {
             findings.add(finding("nothing acknowledged is lost", "lost", lost));
         }
         findings.add(finding("nothing comes from nowhere", "unexpected", unexpected));
-        if (promises.stream().anyMatch(promise -> promise.startsWith("str") && !promise.startsWith("strong-session")
-            && !promise.endsWith("read-committed"))) {
+        if (promises.stream().anyMatch(promise -> InnoDbLevel.named(promise).isPresent()
+            || promise.startsWith("str") && !promise.startsWith("strong-session") && !promise.endsWith("read-committed"))) {
             findings.add(finding("what was acknowledged is seen at once", "stale", stale));
         }
         return findings;

@@ -6,6 +6,7 @@ package io.carillon.jepsen.workload;
 import io.carillon.jepsen.checker.Anomaly;
 import io.carillon.jepsen.checker.Dependencies;
 import io.carillon.jepsen.checker.HistoryVerdict;
+import io.carillon.jepsen.checker.InnoDbLevel;
 import io.carillon.jepsen.checker.ListAppendDependencies;
 import io.carillon.jepsen.checker.Model;
 import io.carillon.jepsen.checker.RegisterDependencies;
@@ -140,11 +141,10 @@ public final class TransactionWorkload implements Workload {
         if (!unwritten.isEmpty()) {
             return List.of(new Finding("nothing comes from nowhere", false, unwritten)); // and so ties no transactions to each other
         }
-        final Dependencies dependencies = registers ? new RegisterDependencies(transactions) : new ListAppendDependencies(transactions);
-        final TransactionJudge judge = new TransactionJudge(dependencies);
         final List<Finding> findings = new ArrayList<>();
         for (final String promise : promises) {
-            final HistoryVerdict verdict = judge.judge(Model.named(promise));
+            final HistoryVerdict verdict = InnoDbLevel.named(promise).map(level -> verdict(level.parts(transactions), InnoDbLevel.OF_PARTS))
+                .orElseGet(() -> verdict(transactions, Model.named(promise)));
             findings.add(new Finding(promise, verdict.valid(), verdict.anomalies()));
         }
         final int healed = FinalReads.begin(history);
@@ -153,5 +153,10 @@ public final class TransactionWorkload implements Workload {
             findings.add(new Finding("nothing acknowledged is lost", lost.isEmpty(), lost));
         }
         return findings;
+    }
+
+    private HistoryVerdict verdict(final List<Transaction> transactions, final Model model) {
+        final Dependencies dependencies = registers ? new RegisterDependencies(transactions) : new ListAppendDependencies(transactions);
+        return new TransactionJudge(dependencies).judge(model);
     }
 }

@@ -27,7 +27,7 @@ class ServerSettingsTest {
         final Map<String, String> advised = new TreeMap<>(serverDefaults);
         advised.putAll(new Recipe(Product.MARIADB).replication(Recipe.PACKAGED_PROVIDER, "mysql").settings());
         advised.keySet().removeAll(List.of("wsrep_provider", "wsrep_sst_method", "wsrep_sst_auth", "proxy_protocol_networks",
-            "wsrep_gtid_mode", "wsrep_gtid_domain_id", "log_slave_updates"));
+            "wsrep_gtid_mode", "wsrep_gtid_domain_id", "log_slave_updates", "innodb_snapshot_isolation"));
         final Map<String, String> tested = new TreeMap<>(ServerSettings.DEFAULTS);
         tested.keySet().removeAll(List.of("wsrep_sst_method", "skip_name_resolve"));
         assertEquals(advised, tested);
@@ -47,10 +47,10 @@ class ServerSettingsTest {
         final String text = ServerSettings.mySqlText(PLACES.get(1), PLACES, Path.of("/d"), Path.of("/plugins"), Map.of("sync_binlog", "0"));
         assertTrue(text.startsWith("[mysqld]\n"), text);
         for (final String line : List.of("plugin_dir = /plugins", "plugin_load_add = libcarillon_mysql.so;mysql_clone.so", "server_id = 2",
-            "wsrep_snapshot_isolation = ON", "wsrep_cluster_address = gcomm://10.0.0.1,10.0.0.2", "sync_binlog = 0")) {
+            "wsrep_cluster_address = gcomm://10.0.0.1,10.0.0.2", "sync_binlog = 0")) {
             assertTrue(text.contains("\n" + line + "\n"), line + " in " + text);
         }
-        for (final String unknown : List.of("wsrep_provider =", "wsrep_on", "innodb_snapshot_isolation", "[sst]")) {
+        for (final String unknown : List.of("wsrep_provider =", "wsrep_on", "snapshot_isolation", "[sst]")) {
             assertFalse(text.contains(unknown), text);
         }
     }

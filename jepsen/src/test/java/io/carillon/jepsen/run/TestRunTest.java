@@ -18,6 +18,7 @@ import io.carillon.jepsen.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +34,7 @@ class TestRunTest {
     @Test
     @Tag("full")
     void aGoodStoreKeepsWhatItPromises() throws InterruptedException {
-        for (final Load load : Load.values()) {
+        for (final Load load : Stream.of(Load.values()).filter(each -> !each.takesLocks()).toList()) {
             final List<Finding> findings = run(load, STRONG, Bug.NONE);
             assertTrue(findings.size() > 4 && findings.stream().allMatch(Finding::kept), () -> load + ": " + findings);
         }
