@@ -1,11 +1,15 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
 """Runs inside Django's own suite. It leaves out the tests that may use no database, and reports the others in JUnit's form."""
+import itertools
 import os
 import unittest
 import xml.etree.ElementTree as ElementTree
 
+from django.db.backends.mysql.base import DatabaseWrapper
 from django.test.runner import DiscoverRunner
+
+from suites.django_settings import PORTS
 
 
 class Result(unittest.TextTestResult):
@@ -24,7 +28,18 @@ def last_exception(trace):
     return next((line for line in lines if line and not line.startswith(' ')), '')
 
 
+def take_ports_in_turn():
+    """Django's tests look at the name of the backend, so its own class is changed instead of deriving another one."""
+    connect, ports = DatabaseWrapper.get_new_connection, itertools.cycle(PORTS)
+    DatabaseWrapper.get_new_connection = lambda self, parameters: connect(self, {**parameters, 'port': next(ports)})
+
+
 class Runner(DiscoverRunner):
+    def setup_test_environment(self, **options):
+        super().setup_test_environment(**options)
+        if len(PORTS) > 1:
+            take_ports_in_turn()
+
     def build_suite(self, *arguments, **options):
         # Django's classes refuse queries unless they name a database. Plain classes of unittest do not.
         return self.test_suite(test for test in super().build_suite(*arguments, **options) if getattr(test, 'databases', True))

@@ -1,11 +1,13 @@
 # Copyright 2026 The Carillon authors
 # SPDX-License-Identifier: Apache-2.0
-"""The settings of Django's own tests for tests/run frameworks, which gives the server's port and the file for the results."""
+"""The settings of Django's own tests for tests/run frameworks, which gives the servers' ports and the file for the results."""
 import os
+
+PORTS = [int(port) for port in os.environ['SUITE_PORTS'].split()]
 
 
 def database(name: str) -> dict[str, object]:
-    return {'ENGINE': 'django.db.backends.mysql', 'NAME': '', 'HOST': '127.0.0.1', 'PORT': int(os.environ['SUITE_PORT']), 'USER': 'suite',
+    return {'ENGINE': 'django.db.backends.mysql', 'NAME': '', 'HOST': '127.0.0.1', 'PORT': PORTS[0], 'USER': 'suite',
             'PASSWORD': 'suite', 'TEST': {'NAME': name, 'CHARSET': 'utf8', 'COLLATION': 'utf8_general_ci'}}
 
 

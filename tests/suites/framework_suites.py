@@ -33,25 +33,25 @@ Command = tuple[list[str], dict[str, str]]
 
 @dataclass(frozen=True)
 class Suite:
-    """`command` takes the port, the file for the report, and the piece. `label` gives a label that selects a test, among few others."""
+    """`command` takes the ports, the file for the report, and the piece. `label` gives a label that selects a test, among few others."""
 
     package: str
     databases: tuple[str, ...]
     pieces: Callable[[Path], list[Piece]]
-    command: Callable[[int, Path, Piece], Command]
+    command: Callable[[list[int], Path, Piece], Command]
     label: Callable[[str], str]
 
     def install(self, sources: Path) -> None:
         done = subprocess.run([f'{ROOT}/build/unpack-source', self.package, sources / self.package], check=False)
         require(done.returncode == 0, f'the source of {self.package} could not be installed')
 
-    def run(self, sources: Path, port: int, piece: Piece, report: Path) -> Results:
+    def run(self, sources: Path, ports: list[int], piece: Piece, report: Path) -> Results:
         """What the suite prints is kept beside the report."""
-        with pymysql.connect(host='127.0.0.1', port=port, user='root') as connection, connection.cursor() as cursor:
+        with pymysql.connect(host='127.0.0.1', port=ports[0], user='root') as connection, connection.cursor() as cursor:
             for database in self.databases:
                 cursor.execute(f'drop database if exists {database}')
                 cursor.execute(f'create database {database} character set utf8mb4')
-        arguments, variables = self.command(port, report, piece)
+        arguments, variables = self.command(ports, report, piece)
         with open(report.with_suffix('.log'), 'w', encoding='utf-8') as log:
             try:
                 subprocess.run(['env', *map('='.join, variables.items()), sys.executable, *arguments], cwd=sources / self.package,
@@ -68,9 +68,9 @@ def sqlalchemy_pieces(_: Path) -> list[Piece]:
     return [(f'test/{name}',) for name in ('dialect', 'engine', 'sql', 'ext', 'orm')]
 
 
-def sqlalchemy_command(port: int, report: Path, piece: Piece) -> Command:
+def sqlalchemy_command(ports: list[int], report: Path, piece: Piece) -> Command:
     return ['-m', 'pytest', '-p', 'no:cacheprovider', '-v', '--tb=short', '--maxfail=0', '--backend-only', f'--junitxml={report}',
-            '--dburi', f'mysql+mysqldb://suite:suite@127.0.0.1:{port}/test?charset=utf8mb4', *piece], {}
+            '--dburi', f'mysql+mysqldb://suite:suite@127.0.0.1:{ports[0]}/test?charset=utf8mb4', *piece], {}
 
 
 def sqlalchemy_label(test: str) -> str:
@@ -87,9 +87,9 @@ def django_pieces(source: Path) -> list[Piece]:
     return [*FIRST_PIECES, *(tuple(names[first:first + size]) for first in range(0, len(names), size))]
 
 
-def django_command(port: int, report: Path, piece: Piece) -> Command:
+def django_command(ports: list[int], report: Path, piece: Piece) -> Command:
     return (['tests/runtests.py', '--settings=suites.django_settings', '--noinput', '--parallel=1', '-v2', *piece],
-            {'PYTHONPATH': f'.:{os.environ["PYTHONPATH"]}', 'SUITE_PORT': str(port), 'SUITE_REPORT': str(report)})
+            {'PYTHONPATH': f'.:{os.environ["PYTHONPATH"]}', 'SUITE_PORTS': ' '.join(map(str, ports)), 'SUITE_REPORT': str(report)})
 
 
 def django_label(test: str) -> str:
