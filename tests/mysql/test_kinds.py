@@ -34,7 +34,7 @@ def test_write_behind_ddl_on_a_trigger_sees_it_or_is_aborted(shared_mysql_group,
     with group.connect(2, database='d') as backup, group.connect(2, database='d') as writer, ThreadPoolExecutor() as pool:
         run(backup, 'lock instance for backup')  # n2 applies no DDL meanwhile
         group.sql(1, ddl, database='d')
-        run(writer, 'begin', 'insert into t values (1)')
+        run(writer, 'set wsrep_sync_wait = 0', 'begin', 'insert into t values (1)')
         commit = pool.submit(error_of, lambda: run(writer, 'commit'))
         committing = f"select 1 from performance_schema.processlist where id = {writer.thread_id()} and info = 'commit'"
         until(lambda: commit.done() or group.sql(2, committing), 'the commit has begun')

@@ -117,8 +117,11 @@ def test_ordinary_commits_share_a_group_commit(shared_cluster):
     create_shop(shared_cluster)
     before = int(shared_cluster.status(1, 'Binlog_group_commits'))
     shared_cluster.sql(1, 'set global binlog_commit_wait_count = 2, global binlog_commit_wait_usec = 10000000')
-    with ThreadPoolExecutor() as pool:
-        list(pool.map(lambda row: shared_cluster.sql(1, f'update shop.item set n = 5 where id = {row}'), (1, 2)))
+    with ThreadPoolExecutor() as pool, shared_cluster.connect(1) as first, shared_cluster.connect(1) as second:
+        for row, session in enumerate((first, second), 1):
+            session.begin()
+            session.cursor().execute(f'update shop.item set n = 5 where id = {row}')
+        list(pool.map(lambda session: session.commit(), (first, second)))
     shared_cluster.sql(1, 'set global binlog_commit_wait_count = 0')
     assert int(shared_cluster.status(1, 'Binlog_group_commits')) == before + 1
 
