@@ -11,6 +11,7 @@ from pymysql.constants import CLIENT
 from rig import LogTail, until
 from rig.mysql_clients import DEADLOCK, error_of, fresh, numbers, run
 
+STALE = 'set wsrep_sync_wait = 0'
 pytestmark = pytest.mark.full
 
 DAYS = 'create table t (id int primary key, at timestamp, day date as (date(at)) stored)'
@@ -286,10 +287,10 @@ def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_m
         def has_failed_once():
             altered = pool.submit(group.sql, 1, 'alter table d.t add unique index u (v)')  # its OK waits for another node
             until(lambda: altered.done() or group.sql(1, "show index from d.t where key_name = 'u'"), 'n1 has the index', 60, 0.005)
-            while not group.sql(2, "show index from d.t where key_name = 'u'"):
+            while not group.sql(2, STALE, "show index from d.t where key_name = 'u'"):
                 with suppress(pymysql.OperationalError, pymysql.IntegrityError):  # it is in the applier's way, or too late
                     writer.ping(reconnect=True)
-                    run(writer, 'begin', 'insert into t values (0, 1)')
+                    run(writer, STALE, 'begin', 'insert into t values (0, 1)')
                 with suppress(pymysql.OperationalError, pymysql.InterfaceError):
                     writer.rollback()
                 assert group.sql(2, "show status like 'wsrep_ready'")[0][1] == 'ON'

@@ -344,7 +344,7 @@ def test_odd_session_that_has_waited_for_a_new_division_leaves_no_table_open(sha
     fresh(group, 'd', 'create table t (id int primary key)', f'insert into t values {", ".join(f"({-row})" for row in range(1, 9))}')
     slow = "slow char(128) as (if(id < 0, sha2(repeat('x', 30000000), 512), '')) stored"
     with ThreadPoolExecutor() as pool, group.connect(1, database='d') as odd:
-        run(odd, 'set div_precision_increment = 0')
+        run(odd, 'set div_precision_increment = 0, wsrep_sync_wait = 0')
         altered = pool.submit(group.sql, origin, f'alter table d.t add q decimal(9, 4) as (id / 7) stored, add {slow}')
         until(lambda: any(group.directory(1).glob('data/d/#sql*')), 'n1 copies the table', 30, 0.01)
         number, _ = error_of(lambda: run(odd, statement))
@@ -441,7 +441,7 @@ def change_a_global_setting_under_a_lock(group):
             group.sql(1, 'set global div_precision_increment = 12')
             until(lambda: write(2) == REFUSED, 'n2 has heard of it')
             for _ in range(16):  # the server has 16 caches of open tables, and a session's id chooses one
-                group.sql(1, 'select * from d.q')
+                group.sql(1, 'set wsrep_sync_wait = 0', 'select * from d.q')
         group.require_equal('d')
     finally:
         group.sql(1, 'set global div_precision_increment = default')

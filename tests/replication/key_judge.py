@@ -78,6 +78,8 @@ class Judge(ExitStack):
         cluster.drained(late)
         run(self.watcher, 'set wsrep_sync_wait = 0')
         self.clients = [self.enter_context(cluster.connect(late, database=DATABASE)) for _ in scenes]
+        for client in self.clients:
+            run(client, 'set session transaction isolation level read committed')
 
     def draw(self, scene: Scene, wants_independent: bool) -> Pair | None:
         """Two writes of which each alone changes a row."""
@@ -97,7 +99,9 @@ class Judge(ExitStack):
         return pair
 
     def sent(self) -> int:
-        return int(run(self.watcher, "show global status like 'wsrep_replicated'")[0][1])
+        """A write set whose probe has failed is sent again only when the appliers go on."""
+        counters = "show global status where variable_name in ('wsrep_replicated', 'wsrep_local_resends')"
+        return sum(int(count) for _, count in run(self.watcher, counters))
 
     def commit_first_writes(self, pairs: Sequence[Pair]) -> None:
         for pair in pairs:

@@ -57,7 +57,7 @@ def is_lost(cluster, isolation, place, read_at, write_at):
     cluster.drained(1)
     connection = cluster.connect(1)
     with connection.cursor() as cursor:
-        cursor.execute(f'set session innodb_snapshot_isolation = {isolation}')
+        cursor.execute(f'set session innodb_snapshot_isolation = {isolation}, wsrep_sync_wait = 0')
     seen = read(connection) if read_at == EARLY else None
     cluster.option(1, 'dbug', f'd,{place}')
     try:

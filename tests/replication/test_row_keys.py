@@ -109,10 +109,11 @@ def test_rows_that_no_key_names_conflict_in_both_orders(shared_cluster, shared_l
 
 @pytest.mark.full
 @pytest.mark.parametrize('write', ['delete from t where id = {}', 'update t set n = 6 where id = {}'])
-def test_rows_without_a_primary_key_conflict_if_they_are_equal(shared_cluster, shared_lone_server, write):
+@pytest.mark.servers(OPTS='carillon.protocol=6')  # so that keys decide, and no probe of the whole table
+def test_rows_without_a_primary_key_conflict_if_they_are_equal(cluster, shared_lone_server, write):
     definitions = ['create table t (id int, n int, c char(4), place geometry, twice int as (2 * id) virtual)',
                    "insert into t (id, c, place) select seq, 'a', point(1, 2) from seq_1_to_4"]
-    errors = [error_of_race(shared_cluster, shared_lone_server, definitions, 'update t set place = null where id = 2', write.format(row))
+    errors = [error_of_race(cluster, shared_lone_server, definitions, 'update t set place = null where id = 2', write.format(row))
               for row in (2, 3)]
     assert errors == [DEADLOCK, 0]
 

@@ -28,6 +28,7 @@ SIDES = {
     'carillon': {'provider': 'carillon'},
     'carillon-memory': {'provider': 'carillon', 'OPTS': 'carillon.log.durability=memory', 'BASE': '26400'},
     'carillon-disk': {'provider': 'carillon', 'OPTS': 'carillon.log.durability=disk', 'BASE': '21400'},
+    'carillon-stale': {'provider': 'carillon', 'EXTRA': '--wsrep-sync-wait=0', 'BASE': '29000'},
     'carillon-archive': {'provider': 'carillon', 'OPTS': f'carillon.backup={ARCHIVE_PLACE}', 'BASE': '27700'},
     'galera-flush1': {'provider': 'galera', 'FLUSH': '1', 'BASE': '23900'},
 }
