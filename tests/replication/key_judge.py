@@ -78,7 +78,7 @@ class Judge(ExitStack):
         cluster.drained(late)
         run(self.watcher, 'set wsrep_sync_wait = 0')
         self.clients = [self.enter_context(cluster.connect(late, database=DATABASE)) for _ in scenes]
-        for client in self.clients:
+        for client in (self.writer, *self.clients):  # as on the plain server, since a lock on a gap is a conflict, too
             run(client, 'set session transaction isolation level read committed')
 
     def draw(self, scene: Scene, wants_independent: bool) -> Pair | None:
