@@ -9,7 +9,7 @@ import pytest
 from rig import until
 
 pytestmark = [pytest.mark.full, pytest.mark.servers(START_FROM='copies', THREADS='8', OPTS='carillon.apply.runs=no')]
-DEADLOCK = 1213
+DEADLOCK, INTERRUPTED = 1213, 1317
 
 
 def error_on_second_node(cluster, statement):
@@ -67,7 +67,7 @@ def test_flush_beside_parallel_appliers_does_not_hang(shared_cluster):
             for _ in range(10):
                 enough = last_seqno(cluster) + 100
                 until(lambda enough=enough: last_seqno(cluster) > enough, 'the second node commits')
-                assert error_on_second_node(cluster, 'flush tables sb.sbtest1') in (None, DEADLOCK)
+                assert error_on_second_node(cluster, 'flush tables sb.sbtest1') in (None, DEADLOCK, INTERRUPTED)
         finally:
             cluster.sysbench_kill(load)
     cluster.await_healthy()

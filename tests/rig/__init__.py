@@ -87,7 +87,7 @@ class Cluster(Launcher):
         return mariadb.takes_sigterm(self, node)
 
     def is_up(self, node):
-        return self.status(node, 'wsrep_local_state_comment') == 'Synced'
+        return self.status(node, 'wsrep_local_state_comment') == 'Synced' and self.status(node, 'wsrep_ready') == 'ON'
 
     def overview(self):
         """A line with the state of each node."""
@@ -141,8 +141,7 @@ class Cluster(Launcher):
 
     def healthy(self, node):
         try:
-            return (self.status(node, 'wsrep_local_state_comment') == 'Synced'
-                    and self.status(node, 'wsrep_cluster_size') == str(len(self.nodes)))
+            return Cluster.is_up(self, node) and self.status(node, 'wsrep_cluster_size') == str(len(self.nodes))
         except pymysql.MySQLError:
             return False
 

@@ -16,8 +16,8 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 
-// Less than half of a lease, so that a late answer leaves no gap.
-#define RENEWAL_PERIOD (6 * MS)
+// An answer that is 9 ms late leaves no gap. Each renewal wakes all sidecars.
+#define RENEWAL_PERIOD (18 * MS)
 
 enum { POSITIONS_MAGIC = 0x534F5043, POSITIONS_VERSION = 1 };
 

@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
  * proves an entry stable that it has not logged. So its own log tells how far a fresh read must see.
  */
 final class ReadLeases {
-    static final long LENGTH_NS = 20_000_000;
+    static final long LENGTH_NS = 30_000_000;
     static final long LENGTH_MAX_NS = 100_000_000;
     /** The holder gives up a tenth of each lease, for clocks that run at different rates. */
     private static final int MARGIN_DIVISOR = 10;

@@ -11,7 +11,7 @@ import io.carillon.wsrep.SharedPositions;
 
 /** A server's lease for reads: a model of the provider's {@code read_lease.c}. */
 final class ServerLease {
-    private static final long RENEWAL_NS = 6_000_000;
+    private static final long RENEWAL_NS = 18_000_000;
     /** Leases assume steady clocks. One that was given before a clock jumped ahead has ended after this time. */
     private static final long LONGEST_NS = 100_000_000;
 
