@@ -155,11 +155,6 @@ class ProvenRules {
         return true;
     }
 
-    /** Whether a new ring waits until the leases of those that it lacks have ended. */
-    boolean awaitsFormerLeases() {
-        return true;
-    }
-
     // ---- Offers (rule 8) and packets
 
     /** Whether an own offer whose entry was cut is offered again. */

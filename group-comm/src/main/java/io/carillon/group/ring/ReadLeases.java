@@ -68,7 +68,7 @@ final class ReadLeases {
     void onInstalled() {
         final Ring ring = machine.ring;
         for (final Lease lease : leases) {
-            if (ring.slotOf(lease.member) < 0 && machine.rules.awaitsFormerLeases()) {
+            if (ring.slotOf(lease.member) < 0) {
                 quietUntilNs = Math.max(quietUntilNs, lease.givenUntilNs);
             }
         }

@@ -19,15 +19,6 @@ public final class LeaseBugs {
         });
     }
 
-    public static CoreFactory formerLeasesNotAwaited() {
-        return coresWith(new ProvenRules() {
-            @Override
-            boolean awaitsFormerLeases() {
-                return false;
-            }
-        });
-    }
-
     private static CoreFactory coresWith(final ProvenRules rules) {
         return (config, restored, log, effects) -> new RingCore(config, restored, log, effects, rules);
     }

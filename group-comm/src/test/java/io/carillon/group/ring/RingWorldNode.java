@@ -37,6 +37,8 @@ final class RingWorldNode implements RingEffects {
     boolean paused;
     boolean left;
     long stable;
+    long leaseEnd = NO_LEASE;
+    long leasedSeqno;
     RingView notPrimary;
     int life;
     final List<String> historyDiffers = new ArrayList<>();
@@ -224,6 +226,12 @@ final class RingWorldNode implements RingEffects {
         if (view() != null && view().members().stream().anyMatch(member -> member.id().equals(id()))) {
             notPrimary = null;
         }
+    }
+
+    @Override
+    public void lease(final long seqno, final long until) {
+        leasedSeqno = seqno;
+        leaseEnd = until;
     }
 
     @Override

@@ -56,8 +56,6 @@ enum NodeBug {
     OUTCOME_NOT_COMPARED,
     /** An entry is stable although the holder of a lease has not logged it. */
     LEASE_HOLDERS_NOT_AWAITED,
-    /** A new ring commits while a member that it lacks still has a lease. */
-    FORMER_LEASES_NOT_AWAITED,
     /** The write sets of a named lock's holder do not say when it got the lock. */
     HOLDER_NOT_FENCED
 }

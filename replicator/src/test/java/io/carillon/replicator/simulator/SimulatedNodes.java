@@ -306,11 +306,7 @@ final class SimulatedNodes implements SimulatedHosts {
 
     @Override
     public CoreFactory cores() {
-        return switch (bug) {
-            case LEASE_HOLDERS_NOT_AWAITED -> LeaseBugs.holdersNotAwaited();
-            case FORMER_LEASES_NOT_AWAITED -> LeaseBugs.formerLeasesNotAwaited();
-            default -> SimulatedHosts.super.cores();
-        };
+        return bug == NodeBug.LEASE_HOLDERS_NOT_AWAITED ? LeaseBugs.holdersNotAwaited() : SimulatedHosts.super.cores();
     }
 
     @Override
