@@ -63,6 +63,7 @@ def crash_at_each_point(cluster, victims, end=shop.kill):
 def test_killed_node_runs_the_statement_again_before_it_is_synced(cluster):
     shop.create(cluster)
     log = LogTail(cluster, 3)
+    cluster.sql(3, 'set global wsrep_sync_wait = 0')  # the statement will have its OK while n3 still runs it
     with Sales(cluster, may_fail=True) as sales:
         with cluster.connect(3, database='shop') as locker, locker.cursor() as cursor:
             cursor.execute('lock tables item write')

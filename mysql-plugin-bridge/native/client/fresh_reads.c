@@ -14,6 +14,7 @@
 // What is in the log under a lease may never become stable. After this time the group is asked.
 #define LEASE_PATIENCE (200 * MS)
 #define GRANT_PATIENCE (2 * MS)
+enum { TOO_FAR_BEHIND = -2 };
 
 static _Thread_local enum { UNJUDGED, EXEMPT, FRESH } statement_is;
 static _Atomic uint64_t account_changes;
@@ -60,7 +61,9 @@ static enum wait_end await_fresh(struct provider *p, void *session, int64_t now,
     wsrep_status_t status = WSREP_OK;
     enum wait_end end = await_sidecar(p, session, &frame, deadline, &status, &seqno);
     if (end == WAIT_OVER) {
-        end = status == WSREP_OK ? await_acknowledged(p, session, &seqno, deadline) : WAIT_CUT_OFF;
+        end = status == WSREP_OK       ? await_acknowledged(p, session, &seqno, deadline)
+              : seqno == TOO_FAR_BEHIND ? WAIT_TIMED_OUT
+                                        : WAIT_CUT_OFF;
     }
     return end == WAIT_OVER && !passing_await(p->passing, DDL_WAIT_TO_READ, seqno, deadline) ? WAIT_TIMED_OUT : end;
 }

@@ -5,6 +5,7 @@ package io.carillon.replicator;
 
 import io.carillon.group.LogEntry;
 import io.carillon.group.ring.RingEffects;
+import io.carillon.wsrep.ReplicatedApplication;
 import io.carillon.wsrep.SharedPositions;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,7 @@ final class SyncPoints {
             collecting.addLong(call);
             causalReads++;
         } else {
-            node.application.onSyncPoint(call, -1);
+            node.application.onSyncPoint(call, node.isActive() ? ReplicatedApplication.TOO_FAR_BEHIND : -1);
         }
     }
 

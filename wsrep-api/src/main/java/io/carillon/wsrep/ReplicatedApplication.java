@@ -17,6 +17,9 @@ import org.agrona.DirectBuffer;
  * application's position exactly once, ascending.
  */
 public interface ReplicatedApplication {
+    /** A read would wait for the whole backlog of a server that does not keep up. */
+    long TOO_FAR_BEHIND = -2;
+
     /**
      * A write set of this application has its place and its verdict.
      *
@@ -157,7 +160,7 @@ public interface ReplicatedApplication {
     /** The write set of {@code call} has no verdict and will get none. */
     void onRejected(long call, RejectReason reason, String text);
 
-    /** Answer to {@link ReplicationEngine#syncPoint}: {@code seqno}, or negative when the group cannot say. */
+    /** Answer to {@link ReplicationEngine#syncPoint}: {@code seqno}, or negative when the group cannot say, as {@link #TOO_FAR_BEHIND}. */
     void onSyncPoint(long call, long seqno);
 
     /** Answer to the calls that have no answer of their own. */
