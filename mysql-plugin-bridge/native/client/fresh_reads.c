@@ -65,7 +65,7 @@ static enum wait_end await_fresh(struct provider *p, void *session, int64_t now,
               : seqno == TOO_FAR_BEHIND ? WAIT_TIMED_OUT
                                         : WAIT_CUT_OFF;
     }
-    return end == WAIT_OVER && !passing_await(p->passing, DDL_WAIT_TO_READ, seqno, deadline) ? WAIT_TIMED_OUT : end;
+    return end == WAIT_OVER ? await_open_ddl(p, session, seqno, deadline) : end;
 }
 
 // The node has all that was committed before the session's login.

@@ -5,6 +5,7 @@
 
 #include "base/frames.h"
 #include "base/park.h"
+#include "order/passing.h"
 #include "session/calls.h"
 #include "session/session.h"
 
@@ -33,6 +34,15 @@ enum wait_end await_appliers(struct provider *p, void *session, int64_t seqno, i
         }
     }
     return end == WAIT_OVER && has_plugin() && seqno >= p->lost ? WAIT_CUT_OFF : end;
+}
+
+enum wait_end await_open_ddl(struct provider *p, void *session, int64_t seqno, int64_t deadline) {
+    enum wait_end end = WAIT_OVER;
+    int64_t period = FIRST_LOOK;
+    while (end == WAIT_OVER && !passing_await(p->passing, DDL_WAIT_TO_READ, seqno, next_look(&period, deadline))) {
+        end = look(p, session, false, deadline);
+    }
+    return end;
 }
 
 enum wait_end await_sidecar(struct provider *p, void *session, struct frame_out *frame, int64_t deadline, wsrep_status_t *status,

@@ -192,7 +192,10 @@ bool passing_call(struct passing *passing, uint64_t connection, bool must_give_w
 
 bool passing_await(struct passing *passing, enum ddl_wait purpose, int64_t seqno, int64_t deadline) {
     struct ddl_waiter waiter = {.purpose = purpose, .seqno = seqno};
-    while ((purpose != DDL_WAIT_TO_READ || passing->open != PASSING_NONE_OPEN) && passing_must_wait(passing, &waiter)) {
+    if (purpose == DDL_WAIT_TO_READ && passing->open == PASSING_NONE_OPEN) {
+        return true;
+    }
+    while (passing_must_wait(passing, &waiter)) { // which also takes the waiter off the list
         if (now_ns() >= deadline) {
             passing_forget(passing, &waiter);
             return false;

@@ -187,7 +187,7 @@ final class LocalStateAnnouncer {
 
     private void fallsBehind() {
         LOG.warn("This server applies less than the others write, and is {} write sets behind: flow control excludes it. Until it has"
-            + " caught up, it rejects reads that wait for other nodes (wsrep_sync_wait)", node.behind());
+            + " caught up, statements there wait or fail", node.behind());
         node.local.isSlow = true;
         node.local.be(NodeState.JOINED, node.local.desyncCount());
         node.local.showState();

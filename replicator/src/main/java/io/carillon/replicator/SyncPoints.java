@@ -17,6 +17,9 @@ import org.agrona.collections.LongArrayList;
  * spares the application these calls.
  */
 final class SyncPoints {
+    /** A slow server's clients wait for its backlog, which helps it to catch up. From here on certification would refuse their writes. */
+    static final long BACKLOG_MAX = 16_384;
+
     private record Known(long index, LongArrayList calls) {
     }
 
@@ -73,7 +76,8 @@ final class SyncPoints {
 
     /** A call, to be answered. */
     void add(final long call) {
-        if (!node.local.isSlow && (node.isActive() || node.takeover.holds())) {
+        final boolean isHopeless = node.local.isSlow && node.behind() > BACKLOG_MAX;
+        if (!isHopeless && (node.isActive() || node.takeover.holds())) {
             collecting.addLong(call);
             causalReads++;
         } else {

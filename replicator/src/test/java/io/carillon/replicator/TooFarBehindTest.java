@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.carillon.replicator.members.MemberState;
 import io.carillon.wsrep.NodeState;
+import io.carillon.wsrep.ReplicatedApplication;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -59,12 +60,12 @@ final class TooFarBehindTest {
         return server.replicator.members().stream().filter(member -> member.name().equals("c")).findFirst().orElseThrow();
     }
 
-    /** {@code c} says so, all others do, and a read that would wait for the whole of its queue is refused. */
+    /** {@code c} says so, all others do, and a read still learns what it must wait for. */
     private void assertTooFarBehind() {
         assertEquals(TOO_FAR_BEHIND, c.comment);
         assertEquals(TOO_FAR_BEHIND, seenBy(a).comment());
         assertEquals(TOO_FAR_BEHIND, seenBy(b).comment());
-        assertEquals("sync -1", syncPoint(c));
+        assertEquals("sync " + c.position.seqno(), syncPoint(c));
     }
 
     @Test
@@ -78,9 +79,12 @@ final class TooFarBehindTest {
         a.write("nobody waits", "1");
         cluster.settle();
         assertEquals(0, a.open());
-        c.replicator.syncPoint(++c.call);
-        cluster.settle();
-        assertEquals("sync -1", c.results.get(c.call));
+        assertEquals("sync " + c.position.seqno(), syncPoint(c));
+        for (int i = 0; i < SyncPoints.BACKLOG_MAX; i++) {
+            a.write("hot", "1");
+            cluster.settle();
+        }
+        assertEquals("sync " + ReplicatedApplication.TOO_FAR_BEHIND, syncPoint(c));
         waits(c, 0);
         assertEquals(NodeState.SYNCED, c.state);
         c.replicator.syncPoint(++c.call);
