@@ -13,7 +13,8 @@ from rig import until
 
 DEADLOCK, TIMEOUT = 1213, 1205
 BEFORE_APPLYING = 'apply_monitor_slave_enter_sync'
-COM_STMT_PREPARE, COM_RESET_CONNECTION = 22, 31
+COM_CHANGE_USER, COM_STMT_PREPARE, COM_RESET_CONNECTION = 17, 22, 31
+UTF8 = 45
 DATABASES = (f'one{number}' for number in itertools.count())
 # The columns of a table, two values of its key, and what follows the columns.
 KEYS = {
@@ -99,6 +100,13 @@ class Scene:
             until(lambda: commit.done() or self.count(2, 'replicated') + self.count(2, 'local_resends') > sent, 'it has a verdict')
         return commit.result(), self.count(2, 'local_resends') > resent
 
+    def runs(self, session, *statements):
+        """Returns the future of their first error, once the first statement runs or all have ended."""
+        running = f'select 1 from information_schema.processlist where id = {session.connection.thread_id()} and info is not null'
+        error = self.pool.submit(session.error, *statements)
+        until(lambda: error.done() or self.admin[2](running), 'the statement runs')
+        return error
+
     def awaits_named_lock(self, session, statement):
         """Runs a statement that waits, and returns its future when it does."""
         node, number = session.one('select @@wsrep_node_name'), session.one('select connection_id()')
@@ -146,6 +154,41 @@ class OneServer:
             connection._execute_command(COM_STMT_PREPARE, f'delete from {scene.database}.t{number}')
             assert connection._read_packet().is_ok_packet()
 
+    @pytest.mark.parametrize('first, second', [
+        ('alter table t add c int', 'create temporary table y like t; select c from y; drop table y'),
+        ('create table z (id int primary key)', 'create view v as select * from z'),
+        ('create trigger g before insert on t for each row set @n = 1',
+         'drop trigger if exists g; create trigger g after insert on t for each row set @n = 1')], ids=['temporary', 'view', 'trigger'])
+    def test_definition_waits_for_what_another_node_has_committed(self, scene, first, second):
+        scene.admin[1]('create table t (id int primary key)')
+        session = scene.session(2)
+        with scene.appliers_held(2):
+            scene.admin[1](first)
+            error = scene.runs(session, *second.split('; '))
+        assert error.result() is None
+
+    def test_change_of_user_knows_the_accounts_of_other_nodes(self, scene):
+        for number in range(10):
+            connection, user = scene.session(2).connection, f'{scene.database}_{number}'
+            scene.admin[1](f'create user {user}@localhost')
+            plugin = connection._auth_plugin_name.encode()
+            connection._execute_command(COM_CHANGE_USER, user.encode() + b'\0\0\0' + bytes([UTF8, 0]) + plugin + b'\0\0')
+            answer = connection._read_packet()
+            if answer.is_auth_switch_request():
+                connection.write_packet(b'')
+                answer = connection._read_packet()
+            assert answer.is_ok_packet()
+
+    def test_read_behind_long_ddl_leaves_nothing_for_the_next_statement(self, scene):
+        scene.admin[1]('create table t (id int primary key)')
+        locker, reader = scene.session(2, 'lock tables t read'), scene.session(2)
+        scene.admin[1]('alter table t add c int')
+        error = scene.runs(reader, 'select c from t')
+        locker.error('unlock tables')  # MySQL may have ended that session
+        assert error.result() is None
+        scene.admin[1]('alter table t add d int')
+        assert reader('select d from t') == ()
+
     def test_node_that_is_behind_answers_its_operator_and_gives_no_old_rows(self, scene):
         scene.admin[1]('create table t (id int primary key)', 'create procedure look() select * from t')
         session = scene.session(2, 'call look()')
@@ -170,6 +213,13 @@ class OneServer:
             scene.admin[1](f'insert into t values ({len(rows)})')
             assert backup('select * from t') == rows
             assert len(backup('unlock tables', 'select * from t')) == len(rows) + 1
+
+    def test_holder_of_a_table_lock_sees_other_tables(self, scene):
+        scene.admin[1]('create table t (id int primary key)')
+        holder = scene.session(2, 'lock tables t read')
+        for number in range(10):
+            scene.admin[1](f'create table t{number} (id int primary key)')
+            assert len(holder('show tables')) == number + 2
 
     def test_login_knows_the_accounts_of_other_nodes(self, scene):
         def log_in():
@@ -258,6 +308,14 @@ class OneServer:
         holder.close()
         assert scene.admin[3]('select * from b') == ((1,),)
 
+    def test_ddl_under_lock_tables_destroys_no_row_of_another_node(self, scene):
+        scene.admin[1]('create table t (id int primary key)')
+        holder = scene.session(2, 'lock tables t write')
+        scene.admin[1]('insert into t values (3)')
+        assert holder.error('truncate t') is not None
+        holder.close()
+        assert [scene.admin[node]('select * from t') for node in scene.admin] == [((3,),)] * len(scene.admin)
+
     # ---- named locks
 
     def test_named_lock_has_one_holder(self, scene):
@@ -274,6 +332,10 @@ class OneServer:
         second(f'do release_lock({name})')
         assert third(f'select is_free_lock({name}), is_used_lock({name}), release_lock({name})') == ((1, None, None),)
         assert first.one(f'select get_lock({name}, 0)') == 1
+
+    def test_name_of_a_lock_may_be_binary(self, scene):
+        assert scene.session(1).one("select get_lock('é', 0)") == 1
+        assert scene.session(2).one("select get_lock(x'c3a9', 0)") == 0
 
     def test_arguments_of_a_named_lock_are_computed_once(self, scene):
         session = scene.session(1, 'set @n = 0')

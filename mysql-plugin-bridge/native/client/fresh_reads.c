@@ -14,6 +14,7 @@
 // What is in the log under a lease may never become stable. After this time the group is asked.
 #define LEASE_PATIENCE (200 * MS)
 #define GRANT_PATIENCE (2 * MS)
+#define LOCKED_PATIENCE (100 * MS)
 enum { TOO_FAR_BEHIND = -2 };
 
 static _Thread_local enum { UNJUDGED, EXEMPT, FRESH } statement_is;
@@ -81,10 +82,20 @@ static enum wait_end confirm_login(void *session) {
     return WAIT_OVER;
 }
 
-// An applier that needs a table of LOCK TABLES waits until the client unlocks it.
+// An applier that needs a table of LOCK TABLES waits until the client unlocks it. So that client waits only while the appliers move.
+static enum wait_end await_under_table_locks(struct provider *p, void *session) {
+    static _Atomic int64_t stuck_at = WSREP_SEQNO_UNDEFINED;
+    enum wait_end end = WAIT_TIMED_OUT;
+    const int64_t deadline = now_ns() + p->options.causal_read_timeout;
+    for (int64_t reached; end == WAIT_TIMED_OUT && (reached = monitor_reached(&p->apply)) != stuck_at && now_ns() < deadline;) {
+        end = await_fresh(p, session, now_ns(), LOCKED_PATIENCE);
+        stuck_at = end == WAIT_TIMED_OUT ? reached : stuck_at;
+    }
+    return end == WAIT_KILLED ? end : WAIT_OVER;
+}
+
 static bool must_be_fresh(void *session) {
-    return client_server->kind_of(session) == RUN_BY_CLIENT && !client_has_locked_tables(session) &&
-           !client_server->may_stop_appliers(session);
+    return client_server->kind_of(session) == RUN_BY_CLIENT && !client_server->may_stop_appliers(session);
 }
 
 enum wait_end fresh_statement_reads(void *session) {
@@ -94,6 +105,10 @@ enum wait_end fresh_statement_reads(void *session) {
     }
     const int64_t now = now_ns();
     read_lease_renew(p, now);
+    if (client_has_locked_tables(session)) {
+        statement_is = FRESH;
+        return await_under_table_locks(p, session);
+    }
     enum wait_end end = await_fresh(p, session, now, p->options.causal_read_timeout);
     if (end == WAIT_IN_THE_WAY && client_server->may_stop_appliers(session)) {
         return WAIT_OVER; // the server has only just shown that
@@ -115,8 +130,8 @@ bool fresh_statement_begins(void *session, const struct statement *statement) {
         end = confirm_login(session);
     } else {
         const enum reading reading = statement_reading(statement);
-        statement_is = reading == READS_IN_TURN ? FRESH : reading == READS_NOTHING ? EXEMPT : UNJUDGED;
-        end = reading == READS_DATA ? fresh_statement_reads(session) : WAIT_OVER;
+        statement_is = reading == READS_NOTHING ? EXEMPT : reading == READS_IN_TURN && has_plugin() ? FRESH : UNJUDGED;
+        end = statement_is == UNJUDGED ? fresh_statement_reads(session) : WAIT_OVER;
     }
     if (end == WAIT_CUT_OFF) {
         return true; // the server knows which statements may run then, and those fail at their first table

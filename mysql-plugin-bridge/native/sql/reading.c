@@ -7,7 +7,7 @@
 
 static const char CONTROL[] = "COMMIT ROLLBACK BEGIN SAVEPOINT RELEASE UNLOCK KILL SHUTDOWN RESTART STOP RESET PURGE CHANGE BACKUP CLONE "
                               "INSTALL UNINSTALL DEALLOCATE HELP GET SIGNAL XA BINLOG ";
-static const char DDL[] = "CREATE ALTER DROP RENAME TRUNCATE GRANT REVOKE OPTIMIZE REPAIR ";
+static const char DDL[] = "CREATE ALTER DROP RENAME TRUNCATE GRANT REVOKE ";
 static const char DEFINITIONS[] = "TABLES TABLE DATABASES SCHEMAS CREATE COLUMNS FIELDS INDEX INDEXES KEYS TRIGGERS EVENTS GRANTS "
                                   "PROCEDURE FUNCTION PACKAGE ";
 // Drivers, pools and checks of health call these. Any other may be a stored function.
@@ -64,7 +64,8 @@ enum reading statement_reading(const struct statement *statement) {
                 (query_reads(lexer) || token_is(lexer_peek(lexer), "ROLE "));
     } else if (token_is(verb, "SHOW START FLUSH ")) {
         reads = statement_has(statement, token_is(verb, "SHOW ") ? DEFINITIONS : "SNAPSHOT LOCK EXPORT ");
-    } else if (token_is(verb, DDL) && !(statement_is_about(statement, "TABLE TEMPORARY ") && statement_has(statement, "SELECT "))) {
+    } else if (token_is(verb, DDL) && !statement_is_about(statement, "TEMPORARY ") &&
+               !(statement_is_about(statement, "TABLE ") && statement_has(statement, "SELECT "))) {
         return READS_IN_TURN;
     }
     return reads ? READS_DATA : READS_NOTHING;

@@ -10,7 +10,7 @@
 enum reading {
     READS_DATA,    // or definitions
     READS_NOTHING, // by its text. If it locks a table all the same, it waits then
-    READS_IN_TURN  // DDL, which has its own place in the order
+    READS_IN_TURN  // DDL, before which the plugin for MySQL catches up by itself
 };
 
 enum reading statement_reading(const struct statement *statement);

@@ -42,7 +42,7 @@ static void what_steers_or_watches_a_node_does_not_wait(void) {
 static void ddl_has_its_turn_unless_it_copies_rows(void) {
     EXPECT(READS_IN_TURN, "CREATE TABLE t (a INT)", "ALTER TABLE t ADD b INT", "DROP DATABASE d", "GRANT SELECT ON *.* TO u",
         "CREATE VIEW v AS SELECT * FROM t");
-    EXPECT(READS_DATA, "CREATE TABLE c AS SELECT * FROM t", "CREATE TEMPORARY TABLE c SELECT * FROM t");
+    EXPECT(READS_DATA, "CREATE TABLE c AS SELECT * FROM t", "CREATE TEMPORARY TABLE c LIKE t", "OPTIMIZE TABLE t");
 }
 
 int main(void) {

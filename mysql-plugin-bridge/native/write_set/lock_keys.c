@@ -180,5 +180,6 @@ bool lock_keys_add_probes(const struct held_locks *locks, const struct lock_outl
 
 bool lock_keys_probe_table(const char *database, const char *table, const struct lock_outlook *outlook, struct write_set *ws) {
     const wsrep_buf_t names[] = {{database, strlen(database)}, {table, strlen(table)}};
-    return ws_append_probe(ws, names, ws_hash_key(names, 2), question_of(outlook, outlook->applied, WSREP_KEY_SHARED, true));
+    const uint32_t question = question_of(outlook, outlook->applied, WSREP_KEY_SHARED, true);
+    return ws_append_probe(ws, outlook->is_of_ddl ? NULL : names, ws_hash_key(names, 2), question);
 }

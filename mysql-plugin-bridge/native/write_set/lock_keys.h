@@ -17,6 +17,7 @@ struct lock_outlook {
     int64_t (*latest_marker)(struct table_name table); // no write set of another node between that seqno and `received` has a marker there
     bool is_alone;      // no other node has written since the first lock, so one probe is enough
     bool is_last;       // the write set will not be sent again
+    bool is_of_ddl; // whose names must be only those that it changes
 };
 
 // All of these return false if memory ran out. This one adds WS_NOTE_MARKERS to `notes` if the write set has any that outlast an applier.

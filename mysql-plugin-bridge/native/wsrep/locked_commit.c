@@ -61,21 +61,34 @@ static struct lock_outlook look_out(struct provider *p, const struct trx *trx, c
     return outlook;
 }
 
-static bool add_probes(struct provider *p, struct trx *trx, const struct lock_attempts *attempts) {
-    const struct client *client = trx->locker;
-    const struct lock_outlook outlook = look_out(p, trx, attempts);
-    bool ok = lock_keys_add_probes(&client->locks, &outlook, &trx->ws);
-    if (client->locks.is_under_table_locks) {
-        ok &= !client->locked_tables.failed;
-        for (const char *database = NULL, *table = NULL; ok && names_next(&client->locked_tables, &database, &table);) {
-            ok = lock_keys_probe_table(database, table, &outlook, &trx->ws);
-        }
+static bool probe_locked_tables(const struct client *client, const struct lock_outlook *outlook, struct write_set *ws) {
+    bool ok = !client->locked_tables.failed;
+    for (const char *database = NULL, *table = NULL; ok && names_next(&client->locked_tables, &database, &table);) {
+        ok = lock_keys_probe_table(database, table, outlook, ws);
     }
     return ok;
 }
 
+static bool add_probes(struct provider *p, struct trx *trx, const struct lock_attempts *attempts) {
+    const struct client *client = trx->locker;
+    const struct lock_outlook outlook = look_out(p, trx, attempts);
+    return lock_keys_add_probes(&client->locks, &outlook, &trx->ws) &&
+           (!client->locks.is_under_table_locks || probe_locked_tables(client, &outlook, &trx->ws));
+}
+
+// DDL under LOCK TABLES would otherwise destroy a row that one server would have written after the unlock.
+static bool add_probes_of_ddl(struct provider *p, struct trx *trx) {
+    void *session = client_provider && !has_plugin() ? client_session() : NULL;
+    const struct client *client = session && client_has_locked_tables(session) ? client_find(session) : NULL;
+    const struct lock_outlook outlook = {.received = p->session->received, .applied = monitor_reached(&p->apply), .is_of_ddl = true};
+    return !client || client_server->kind_of(session) != RUN_BY_CLIENT || probe_locked_tables(client, &outlook, &trx->ws);
+}
+
 wsrep_status_t locked_commit_prepare(struct provider *p, struct trx *trx, struct lock_attempts *attempts) {
     trx->ws.probes.length = 0;
+    if (p->session->knows_locks && trx->flags & WSREP_FLAG_ISOLATION) {
+        return add_probes_of_ddl(p, trx) ? WSREP_OK : WSREP_NODE_FAIL;
+    }
     if (!trx->locker || !p->session->knows_locks) {
         return WSREP_OK;
     }

@@ -19,7 +19,7 @@
 
 // These bits of wsrep_sync_wait stand for reads and all kinds of write. With fewer of them only the server decides what waits.
 enum { WAIT_FOR_ALL = 7, WAIT_MAX = 15, ORIGIN_DEFAULT = 4, VARIABLE_WORDS = 48 };
-enum { COMMAND_USE = 2, COMMAND_FIELD_LIST = 4, FIRST_INSTRUMENT = 33 };
+enum { COMMAND_USE = 2, COMMAND_FIELD_LIST = 4, COMMAND_CHANGE_USER = 17, FIRST_INSTRUMENT = 33 };
 enum { ER_UNKNOWN_COM_ERROR = 1047, ER_LOCK_WAIT_TIMEOUT = 1205 };
 static const char NOT_READY[] = "WSREP has not yet prepared node for application use";
 
@@ -83,17 +83,25 @@ static void add_lock_name(void *string, struct text *to) {
 
 // Every login begins with this plugin, whichever one its account has.
 static int check_login(struct login_channel *channel, void *login) {
-    fresh_login_begins(mariadb.session());
+    if (mariadb.protocol_command(mariadb.session()) != COMMAND_CHANGE_USER) { // which has its account by now
+        fresh_login_begins(mariadb.session());
+    }
     return servers_check(channel, login);
 }
 
-// The protocol's commands for USE and for a table's columns look at definitions before any plugin hears of them. Only the server's
-// instrumentation is told earlier, by one of two of its functions, depending on the series. These commands cannot be made to fail.
+// The protocol's commands for USE, for a table's columns and for another user look at definitions before any plugin hears of them. Only the
+// server's instrumentation is told earlier, by one of two of its functions, depending on the series. These commands cannot be made to fail.
 static void note_call(int which, uintptr_t first, uintptr_t second) {
     instruments[which](first, second);
     const int command = (int)first;
-    void *session = client_provider && (command == COMMAND_USE || command == COMMAND_FIELD_LIST) ? mariadb.session() : NULL;
-    if (session && (int)mariadb.protocol_command(session) == command && wants_fresh_reads(session)) {
+    const bool reads = command == COMMAND_USE || command == COMMAND_FIELD_LIST || command == COMMAND_CHANGE_USER;
+    void *session = client_provider && reads ? mariadb.session() : NULL;
+    if (!session || mariadb.protocol_command(session) != command) {
+        return;
+    }
+    if (command == COMMAND_CHANGE_USER) {
+        fresh_login_begins(session);
+    } else if (wants_fresh_reads(session)) {
         fresh_statement_ends();
         fresh_statement_reads(session);
     }

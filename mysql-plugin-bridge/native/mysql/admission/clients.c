@@ -17,7 +17,7 @@
 
 #include <string.h>
 
-enum { COMMAND_USE = 2, COMMAND_CHANGE_USER = 17, COMMAND_RESET = 31, LOCK_NAME_BYTES = 256, UTF8MB3 = 33 };
+enum { COMMAND_USE = 2, COMMAND_CHANGE_USER = 17, COMMAND_RESET = 31, LOCK_NAME_BYTES = 256, UTF8MB3 = 33, BINARY = 63 };
 
 // The server's String.
 struct server_buffer {
@@ -77,12 +77,13 @@ static void disconnect(uint64_t connection) { errand_disconnect((uint32_t)connec
 
 static bool has_transaction(void *thread) { return server.has_transaction(thread); }
 
-// The server compares these names in lower case.
+// The server compares these names in lower case, and takes binary ones for UTF-8.
 static void add_lock_name(void *string, struct text *to) {
     const struct server_buffer *name = string;
     char spelled[LOCK_NAME_BYTES];
     const CHARSET *utf8 = server.charset(UTF8MB3, 0);
-    spelled[server.convert(spelled, sizeof spelled - 1, utf8, name->at, name->length, name->charset, &(unsigned){0})] = 0;
+    const CHARSET *from = name->charset == server.charset(BINARY, 0) ? utf8 : name->charset;
+    spelled[server.convert(spelled, sizeof spelled - 1, utf8, name->at, name->length, from, &(unsigned){0})] = 0;
     server.to_lower(spelled);
     text_add(to, spelled, strlen(spelled));
 }

@@ -52,7 +52,7 @@ final class WriteSetHistory {
         }
         final int behind = random.nextInt(10) == 0 ? random.nextInt(window + 10) : random.nextInt(12);
         final long previous = random.nextInt(10) == 0 ? Math.max(1, seqno - 1 - random.nextInt(20)) : Seqno.UNDEFINED;
-        final int probes = (flags & WriteSetFlags.ISOLATION) == 0 && random.nextInt(4) == 0 ? 1 + random.nextInt(4) : 0;
+        final int probes = random.nextInt(4) == 0 ? 1 + random.nextInt(4) : 0;
         return new TestWriteSet(random.nextInt(origins), flags, Math.max(-1, seqno - 1 - behind), Math.min(previous, seqno - 1), keys,
             Stream.generate(() -> probe(seqno)).limit(probes).toList());
     }
