@@ -93,9 +93,15 @@ public final class NamedLocks {
 
     private Wish want(final long name) {
         final Wish wish = new Wish();
-        wish.number = ++lastNumber;
-        side.send(new Control.Lock(Step.WANT, name, wish.number));
+        askForPlace(name, wish);
         return wish;
+    }
+
+    private void askForPlace(final long name, final Wish wish) {
+        if (wish.place == NO_PLACE) {
+            wish.number = ++lastNumber;
+            side.send(new Control.Lock(Step.WANT, name, wish.number));
+        }
     }
 
     public void unlock(final long name, final long holder) {
@@ -128,6 +134,7 @@ public final class NamedLocks {
         queues.view(index, members);
         if (!wishes.isEmpty()) {
             restate();
+            wishes.forEach(this::askForPlace); // the former ring may not have taken the question
             settleAll();
         }
     }

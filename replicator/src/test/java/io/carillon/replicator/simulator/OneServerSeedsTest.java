@@ -3,6 +3,7 @@
 
 package io.carillon.replicator.simulator;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumSet;
@@ -18,6 +19,12 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class OneServerSeedsTest {
     private static final long USUAL = 300;
+
+    /** Its node reads a view from the log while it is in no ring, and asks for a lock then. */
+    @Test
+    void aQuestionThatNoRingHasTakenIsAskedAgain() {
+        assertDoesNotThrow(() -> NodeRuns.runAsOneServer(1142, NodeRuns.ONE_SERVER_EVENTS, NodeBug.NONE, Set.of()));
+    }
 
     @Test
     void noReadIsStaleAndNoTwoHoldersCommit() {
