@@ -192,6 +192,8 @@ def test_cluster_rolls_from_the_last_release_and_back(place, released):
         assert roll.protocol() > former
         until(lambda: 'lock' not in roll.problems(), 'status says that all holds')
         roll.replace_provider(3, built, FORMER_PROTOCOL)
+        roll.replace_sidecar(3, built)
+        assert roll.status(1)['protocol'] == former
         roll.to(released, (1, 2))
         roll.replace_provider(3, built)
         roll.to(released, (3,))

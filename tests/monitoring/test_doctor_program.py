@@ -90,7 +90,7 @@ def test_mysql_reads_its_options(examine, mysql_lines):
 def test_new_mariadb_is_examined_before_the_restart(examine, place):
     program = copy_with_names(shutil.which('mariadbd'), Path(place, 'mariadbd'), misspelt('binlog_start_trans_and_stmt', 'thd_kill_level'))
     warnings = [f'does not export thd_kill_level, so the protection {name} is off'
-                for name in ('sequences', 'ddl_waits', 'parallel_replica')]
+                for name in ('sequences', 'fresh_reads', 'ddl_waits', 'parallel_replica')]
     expect(examine(*MARIADB, program=program), 'would not start: it needs the protection partial_rollbacks', *warnings)
     expect(examine(*MARIADB, 'log_bin', program=program), *warnings)
 
