@@ -10,7 +10,8 @@ from rig.host import mariadb_basedir
 
 # A compiler makes the table of every class weak. It stays if a virtual function of the class has a body in a source file, as these have.
 TABLES_THAT_STAY = {'Xid_log_event', 'Gtid_log_event', 'Query_log_event', 'Execute_load_query_log_event', 'Time_zone_system',
-                    'Wsrep_applier_service', 'Deadlock_detection_visitor', 'ha_maria', 'Field_long', 'Field_longlong'}
+                    'Wsrep_applier_service', 'Deadlock_detection_visitor', 'ha_maria', 'Field_long', 'Field_longlong', 'Item_func_get_lock',
+                    'Item_func_release_lock', 'Item_func_release_all_locks', 'Item_func_is_free_lock', 'Item_func_is_used_lock'}
 
 
 def test_no_needed_name_is_a_weak_symbol():
