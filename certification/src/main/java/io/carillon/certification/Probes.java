@@ -80,7 +80,8 @@ final class Probes implements KeySource {
             final long hash = hash(number);
             final long since = position - (position - question & WriteSetLayout.PROBE_SEQNO_MASK);
             final int weakest = question >>> WriteSetLayout.PROBE_TYPE_SHIFT & WriteSetLayout.KEY_TYPE_MASK;
-            final int ignored = (question & WriteSetLayout.PROBE_COUNTS_OWN) != 0 ? KeyProbe.NOBODY : origin;
+            final boolean countsAll = (question & WriteSetLayout.PROBE_COUNTS_OWN) != 0 || origin == Reference.ISOLATED;
+            final int ignored = countsAll ? KeyProbe.NOBODY : origin;
             final long latest = Math.max(index.floor(), hash == WriteSetLayout.ANY_KEY ? schemes.latestOfOthers(ignored)
                 : index.partition(KeyIndex.partitionOf(hash)).latestOfOthers(hash, weakest, ignored));
             if (latest > since) {

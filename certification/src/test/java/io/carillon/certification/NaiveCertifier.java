@@ -117,7 +117,8 @@ public final class NaiveCertifier {
     }
 
     private static boolean meets(final TestProbe probe, final Committed earlier, final TestWriteSet writeSet) {
-        final boolean isOwn = earlier.writeSet.originMsb == writeSet.originMsb && (earlier.writeSet.flags & WriteSetFlags.ISOLATION) == 0;
+        final boolean isOwn = earlier.writeSet.originMsb == writeSet.originMsb
+            && ((earlier.writeSet.flags | writeSet.flags) & WriteSetFlags.ISOLATION) == 0;
         return (probe.countsOwn() || !isOwn) && (probe.hash() == WriteSetLayout.ANY_KEY || IntStream.range(0, earlier.hashes.length)
             .anyMatch(i -> earlier.hashes[i] == probe.hash() && earlier.types[i] >= probe.weakest().code()));
     }
