@@ -41,7 +41,7 @@ static bool is_needed(enum protection protection) {
 // Returns the names of the first symbol that the protection lacks, or NULL.
 static const char *missing_symbol(enum protection protection) {
     enum { NOTHING };
-#define PROTECTION(name, server, necessity, consequence) __attribute__((unused)) const int name = protection == PROTECTION_##name;
+#define PROTECTION(name, server, necessity, consequence) __attribute__((unused)) const int(name) = protection == PROTECTION_##name;
 #define SYMBOL(constant, names, protections)
 #include "needs.def"
     const bool is_needed_for_it[SYMBOL_COUNT] = {
