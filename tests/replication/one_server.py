@@ -223,7 +223,7 @@ class OneServer:
 
     def test_login_knows_the_accounts_of_other_nodes(self, scene):
         def log_in():
-            return pymysql.connect(unix_socket=scene.nodes.socket(2), user=scene.database, password='word', autocommit=True)
+            return pymysql.connect(unix_socket=scene.nodes.socket(2), user=scene.database, password='word', database=scene.database)
         account = f'{scene.database}@localhost'
         scene.admin[1]('create table t (id int primary key)', f"create user {account} identified by 'word'",
                        f'grant select on {scene.database}.* to {account}')
@@ -233,7 +233,7 @@ class OneServer:
         with log_in() as late:  # the node is too far behind to know better
             backup('unlock tables')
             with pytest.raises(pymysql.MySQLError):
-                late.cursor().execute(f'select * from {scene.database}.t')
+                late.cursor().execute('select * from t')
         with pytest.raises(pymysql.OperationalError):
             log_in()
 

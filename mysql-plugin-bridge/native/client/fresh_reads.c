@@ -124,6 +124,7 @@ bool fresh_statement_begins(void *session, const struct statement *statement) {
         return true;
     }
     const int64_t now = now_ns();
+    const bool was_primary = p->primary;
     enum wait_end end = WAIT_OVER;
     if (!read_lease_is_due(now) && is_fresh(p, now)) { // as for nearly all statements under load, whose text is then not read
         statement_is = FRESH;
@@ -133,7 +134,7 @@ bool fresh_statement_begins(void *session, const struct statement *statement) {
         statement_is = reading == READS_NOTHING ? EXEMPT : reading == READS_IN_TURN && has_plugin() ? FRESH : UNJUDGED;
         end = statement_is == UNJUDGED ? fresh_statement_reads(session) : WAIT_OVER;
     }
-    if (end == WAIT_CUT_OFF) {
+    if (end == WAIT_CUT_OFF && !was_primary) {
         return true; // the server knows which statements may run then, and those fail at their first table
     }
     if (end != WAIT_OVER) {

@@ -21,7 +21,6 @@
 enum { WAIT_FOR_ALL = 7, WAIT_MAX = 15, ORIGIN_DEFAULT = 4, VARIABLE_WORDS = 48 };
 enum { COMMAND_USE = 2, COMMAND_FIELD_LIST = 4, COMMAND_CHANGE_USER = 17, FIRST_INSTRUMENT = 33 };
 enum { ER_UNKNOWN_COM_ERROR = 1047, ER_LOCK_WAIT_TIMEOUT = 1205 };
-static const char NOT_READY[] = "WSREP has not yet prepared node for application use";
 
 // The server's String.
 struct server_buffer {
@@ -64,7 +63,7 @@ static void fail(void *session, enum wait_end reason) {
     if (reason == WAIT_TIMED_OUT) {
         own_kill(session, KILL_QUERY, ER_LOCK_WAIT_TIMEOUT, WAIT_TIMED_OUT_TEXT);
     } else if (reason == WAIT_CUT_OFF) {
-        own_kill(session, KILL_QUERY, ER_UNKNOWN_COM_ERROR, NOT_READY);
+        own_kill(session, KILL_QUERY, ER_UNKNOWN_COM_ERROR, "WSREP has not yet prepared node for application use");
     } else if (reason == WAIT_OUTDATED_LOGIN) {
         own_kill(session, KILL_CONNECTION, ER_CONNECTION_KILLED, WAIT_OUTDATED_LOGIN_TEXT);
     }
@@ -170,8 +169,6 @@ bool mariadb_clients_await(void) {
     const enum wait_end end = fresh_statement_is_exempt() && waits_of(session) == WAIT_FOR_ALL ? WAIT_OVER : fresh_statement_reads(session);
     if (end == WAIT_OUTDATED_LOGIN) {
         fail(session, end);
-    } else if (end == WAIT_CUT_OFF && waits_of(session) == WAIT_FOR_ALL) { // the server keeps the first error, and would say 1205
-        mariadb.raise_error(ER_UNKNOWN_COM_ERROR, "%s", 0, NOT_READY);
     }
     return end == WAIT_OVER;
 }

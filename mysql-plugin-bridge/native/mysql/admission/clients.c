@@ -139,7 +139,7 @@ bool mysql_clients_follow(THD *thread, int event_class, const void *event) {
     }
     if (sql_is_own_thread()) {
         const struct audit_query *query = event_class == AUDIT_QUERY ? event : NULL;
-        if (query && query->subclass & AUDIT_QUERY_START && kind_of_command(query->command) == STATEMENT_ACCOUNT) {
+        if (query && kind_of_command(query->command) == STATEMENT_ACCOUNT) { // also at its end, since a login may come while it waits
             fresh_note_account_change();
         }
         return true;
