@@ -229,7 +229,7 @@ class OneServer:
                        f'grant select on {scene.database}.* to {account}')
         log_in().close()
         backup = scene.session(2, 'flush tables with read lock')
-        scene.admin[1](f'drop user {account}')
+        scene.admin[1](f"alter user {account} identified by 'another'")
         with log_in() as late:  # the node is too far behind to know better
             backup('unlock tables')
             with pytest.raises(pymysql.MySQLError):

@@ -134,14 +134,7 @@ static bool follow_statement(THD *thread, const struct audit_query *event) {
 }
 
 bool mysql_clients_follow(THD *thread, int event_class, const void *event) {
-    if (!client_provider) {
-        return true;
-    }
-    if (sql_is_own_thread()) {
-        const struct audit_query *query = event_class == AUDIT_QUERY ? event : NULL;
-        if (query && kind_of_command(query->command) == STATEMENT_ACCOUNT) { // also at its end, since a login may come while it waits
-            fresh_note_account_change();
-        }
+    if (!client_provider || sql_is_own_thread()) {
         return true;
     }
     const int subclass = *(const int *)event;

@@ -5,6 +5,7 @@
 
 #include "annotation.h"
 #include "bare_keys.h"
+#include "client/fresh_reads.h"
 #include "definition.h"
 #include "digest/outcome.h"
 #include "globals.h"
@@ -229,6 +230,9 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
         }
         replay_undo(replayer, sql);
         return replay(replayer, sql, (struct bytes){0}, seqno);
+    }
+    if (statement_has(&statement, "USER ROLE PASSWORD GRANT REVOKE ")) {
+        fresh_note_account_change();
     }
     const bool is_on_table = statement_is_about(&statement, "TABLE ");
     const bool is_open = is_on_table && table_ddl_read(&statement).opens_transaction;
