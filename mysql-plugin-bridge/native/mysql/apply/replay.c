@@ -5,6 +5,7 @@
 
 #include "annotation.h"
 #include "bare_keys.h"
+#include "base/symbols.h"
 #include "client/fresh_reads.h"
 #include "definition.h"
 #include "digest/outcome.h"
@@ -200,6 +201,19 @@ static bool may_be_left_out(const struct replayer *replayer, struct sql *sql, co
     return may;
 }
 
+// The server announces no statement of an applier to its plugins. So caching_sha2_password would go on taking a former password.
+static void follow_accounts(const struct statement *statement) {
+    void *const *passwords = symbol_address(SYMBOL_SHA2_PASSWORDS);
+    void (*clear)(void *passwords);
+    const bool ends_password = statement_has_pair(statement, "ALTER DROP RENAME SET ", "USER PASSWORD ");
+    if (ends_password && passwords && *passwords && symbol_bind(&clear, SYMBOL_CLEAR_SHA2_PASSWORDS)) {
+        clear(*passwords);
+    }
+    if (ends_password || statement_has(statement, "USER ROLE GRANT REVOKE ")) {
+        fresh_note_account_change();
+    }
+}
+
 // CREATE TABLE ... SELECT comes as a statement with the option START TRANSACTION, and its rows.
 static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes event, struct bytes rows, int64_t seqno) {
     struct query query;
@@ -231,9 +245,7 @@ static bool run_query(struct replayer *replayer, struct sql *sql, struct bytes e
         replay_undo(replayer, sql);
         return replay(replayer, sql, (struct bytes){0}, seqno);
     }
-    if (statement_has(&statement, "USER ROLE PASSWORD GRANT REVOKE ")) {
-        fresh_note_account_change();
-    }
+    follow_accounts(&statement);
     const bool is_on_table = statement_is_about(&statement, "TABLE ");
     const bool is_open = is_on_table && table_ddl_read(&statement).opens_transaction;
     return run_rows(replayer, sql, rows, seqno) && (!is_open || sql_run(sql, "COMMIT")) && sql_run(sql, "SET gtid_next = AUTOMATIC") &&
