@@ -29,6 +29,8 @@ final class Peer {
     long sentHorizon;
     /** As the owner measured it; negative before. */
     long roundTripNs = -1;
+    /** The least round trip so far, which tells the distance. One pause of either side raises the usual one for many seconds. */
+    long leastRoundTripNs = -1;
     /** How long its answers to PULL lately took: the longest, forgotten by and by. */
     long answerNs;
 

@@ -97,7 +97,7 @@ final class ReadLeases {
         final boolean wants = machine.tail.end() >= ring.reportedHorizon && (atAnyDistance || isNearAll(ring) || isLoneWriter(ring));
         for (final Peer peer : ring.peers) {
             if (peer != null) {
-                send(peer, PacketType.LEASE_REQUEST, askedAt, wants ? LENGTH_NS + 2 * Math.max(0, peer.roundTripNs) : 0);
+                send(peer, PacketType.LEASE_REQUEST, askedAt, wants ? LENGTH_NS + 2 * Math.max(0, peer.leastRoundTripNs) : 0);
             }
         }
         take(ring.self, askedAt, LENGTH_MAX_NS);
@@ -110,7 +110,7 @@ final class ReadLeases {
 
     private static boolean isNearAll(final Ring ring) {
         for (final Peer peer : ring.peers) {
-            if (peer != null && peer.roundTripNs > SLOW_NS) {
+            if (peer != null && peer.leastRoundTripNs > SLOW_NS) {
                 return false;
             }
         }

@@ -147,6 +147,9 @@ public final class RingCore {
         final Peer measured = machine.peers.at(peer);
         if (measured != null) {
             measured.roundTripNs = roundTripNs;
+            if (measured.leastRoundTripNs < 0 || roundTripNs >= 0 && roundTripNs < measured.leastRoundTripNs) {
+                measured.leastRoundTripNs = roundTripNs;
+            }
         }
     }
 

@@ -69,6 +69,14 @@ final class ReadLeasesTest {
     }
 
     @Test
+    void aPauseMakesNoMemberDistant() {
+        reader.core.onRoundTrip(writer.number, MS);
+        reader.core.onRoundTrip(writer.number, 500 * MS);
+        takeLease();
+        assertTrue(reader.leaseEnd > world.nowNs);
+    }
+
+    @Test
     void aHolderKnowsOfEachCommitBeforeItIsStable() {
         takeLease();
         commit("news");
