@@ -73,7 +73,12 @@ class Scene:
         return sum(int(value) for _, value in self.admin[node](f"show global status like 'wsrep_{name}'"))
 
     def option(self, node, text):
-        self.admin[node](f"set global wsrep_provider_options = '{text}'")
+        """By an open session if the server allows that, since a login waits for appliers that are held."""
+        if self.admin[node]("show variables like 'wsrep_provider_pc_weight'"):
+            name, value = text.split('=', 1)
+            self.nodes.option(node, name, value.removeprefix('PT').removesuffix('S'))
+        else:
+            self.admin[node](f"set global wsrep_provider_options = '{text}'")
 
     @contextmanager
     def appliers_held(self, node):
