@@ -26,6 +26,12 @@ class OneServerSeedsTest {
         assertDoesNotThrow(() -> NodeRuns.runAsOneServer(1142, NodeRuns.ONE_SERVER_EVENTS, NodeBug.NONE, Set.of()));
     }
 
+    /** DDL fails on a server whose sidecar has lost its log meanwhile. Nobody can confirm the error, so the node takes a snapshot. */
+    @Test
+    void anErrorThatNoLogConfirmsCostsASnapshot() {
+        assertDoesNotThrow(() -> NodeRuns.runAsOneServer(13_368, NodeRuns.ONE_SERVER_EVENTS, NodeBug.NONE, Set.of()));
+    }
+
     @Test
     void noReadIsStaleAndNoTwoHoldersCommit() {
         final long first = Long.getLong("carillon.one.first", 1);

@@ -41,6 +41,11 @@ final class ServerVotes {
         failed.forEach(this::cast);
     }
 
+    /** Tells whether {@code reason} names an error that the sidecar cannot compare with the group's, because its log has been lost. */
+    boolean isBeyondLog(final String reason) {
+        return failed.stream().anyMatch(failure -> reason.startsWith("write set " + failure.seqno + " ") && !host.hasLogged(failure.seqno));
+    }
+
     /** A snapshot replaces the data that the votes were about. */
     void forget() {
         failed.clear();

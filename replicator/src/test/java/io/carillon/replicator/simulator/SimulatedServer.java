@@ -359,7 +359,7 @@ final class SimulatedServer implements ReplicatedApplication {
 
     @Override
     public void onInconsistent(final String reason) {
-        if (host.nodes().votes().explain(reason)) {
+        if (host.nodes().votes().explain(reason) || votes.isBeyondLog(reason)) {
             host.nodes().marks().hit(NodeMark.OUTVOTED);
             isOutvoted = true;
             host.tell("outvoted", 0);
