@@ -72,6 +72,8 @@ struct client {
     bool is_committing;
     struct held_locks locks;
     struct known_handler handlers[KNOWN_HANDLERS];
+    int losses;           // how many of its write sets in a row have failed certification
+    int64_t claims_since; // the seqno of the latest of those
     struct text locked_tables; // names, as in statement.h, of its latest LOCK TABLES
 
     struct named_lock *named;

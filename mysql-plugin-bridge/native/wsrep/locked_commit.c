@@ -15,9 +15,17 @@
 #define LOOK_PERIOD MS
 
 enum { ATTEMPTS_MAX = 10, CLAIM_LEVEL_MAX = 9, BYTES_OF_SHORTEST_CLAIM = 1 << 20 };
+// A client that has lost so often would starve, since the winner's node is always the first to begin anew. The client may not try again at
+// all, so its claims stay short.
+enum { LOSSES_WITHOUT_CLAIM = 8, LOSSES_MAX = 15 };
+
+static int claiming_losses(const struct client *client) {
+    return client->losses > LOSSES_WITHOUT_CLAIM ? client->losses - LOSSES_WITHOUT_CLAIM : 0;
+}
 
 bool locked_commit_begin(struct trx *trx, struct lock_attempts *attempts) {
-    *attempts = (struct lock_attempts){.claims_since = INT64_MAX};
+    const bool has_claimed = trx->locker && claiming_losses(trx->locker) > 1;
+    *attempts = (struct lock_attempts){.claims_since = has_claimed ? trx->locker->claims_since : INT64_MAX};
     return !trx->locker || lock_keys_add_markers(&trx->locker->locks, &trx->ws, &attempts->notes);
 }
 
@@ -101,8 +109,17 @@ wsrep_status_t locked_commit_prepare(struct provider *p, struct trx *trx, struct
     }
     // The locks of a replica's transaction have served on its source.
     const bool is_judged = client_server->kind_of(trx->locker->session) == RUN_BY_CLIENT;
-    const uint32_t notes = attempts->notes | claim_level(trx, attempts->count) << WS_NOTE_CLAIM_SHIFT;
+    const int failures = attempts->count + claiming_losses(trx->locker);
+    const uint32_t notes = attempts->notes | claim_level(trx, failures) << WS_NOTE_CLAIM_SHIFT;
     const bool ok =
         (!notes || ws_append_probe(&trx->ws, NULL, 0, WS_PROBE_IS_NOTE | notes)) && (!is_judged || add_probes(p, trx, attempts));
     return ok ? WSREP_OK : WSREP_NODE_FAIL;
+}
+
+void locked_commit_end(const struct trx *trx) {
+    struct client *client = trx->locker;
+    if (client) {
+        client->losses = trx->call.conflict ? client->losses + (client->losses < LOSSES_MAX) : 0;
+        client->claims_since = trx->call.seqno;
+    }
 }

@@ -20,5 +20,7 @@ struct lock_attempts {
 bool locked_commit_begin(struct trx *trx, struct lock_attempts *attempts);
 // Call it before each attempt. OK: the write set may be sent.
 wsrep_status_t locked_commit_prepare(struct provider *p, struct trx *trx, struct lock_attempts *attempts);
+// The last attempt has its verdict.
+void locked_commit_end(const struct trx *trx);
 
 #endif

@@ -427,6 +427,7 @@ wsrep_status_t certify_send(struct provider *p, struct trx *trx, uint32_t flags)
         return client_outcome_unknown(p, trx, flags);
     }
     if (result == WSREP_OK) {
+        locked_commit_end(trx);
         count_sent(p, &trx->ws);
     }
     return result == WSREP_CONN_FAIL && trx_must_abort(trx) ? WSREP_TRX_FAIL : result;

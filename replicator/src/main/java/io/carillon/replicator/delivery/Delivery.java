@@ -285,9 +285,8 @@ public final class Delivery implements CertifiedOrder {
             return;
         }
         final UUID session = new UUID(origin.sessionMsb, origin.sessionLsb);
-        final int notes = verdict.commits() || verdict.reason == Verdict.Reason.OUTDATED ? verdict.notes : 0;
-        final int flags = wellFormed ? writeSet.flags() | notes : WriteSetFlags.TRX_START | WriteSetFlags.TRX_END;
-        if ((verdict.commits() || notes != 0) && writeSet.namesLength() <= WriteSetLayout.NAMES_DELIVERED_MAX) {
+        final int flags = wellFormed ? writeSet.flags() | verdict.notes : WriteSetFlags.TRX_START | WriteSetFlags.TRX_END;
+        if ((verdict.commits() || verdict.notes != 0) && writeSet.namesLength() <= WriteSetLayout.NAMES_DELIVERED_MAX) {
             handNames(certified, application);
         }
         if (!wellFormed) {
