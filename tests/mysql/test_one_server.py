@@ -5,6 +5,8 @@ import pytest
 
 from replication.one_server import OneServer
 
+QUERY_TIMEOUT = 3024
+
 
 @pytest.fixture
 def nodes(shared_mysql_group):
@@ -12,4 +14,7 @@ def nodes(shared_mysql_group):
 
 
 class TestMySql(OneServer):
-    pass
+    def test_wait_for_a_named_lock_ends_at_the_statements_time_limit(self, scene):
+        name = f"'{scene.database}'"
+        scene.session(1, f'do get_lock({name}, 0)')
+        assert scene.session(2).error(f'select /*+ max_execution_time(100) */ get_lock({name}, 60)') == QUERY_TIMEOUT

@@ -3,6 +3,7 @@
 """What an application sees of several nodes is what it could see of one server. A subclass gives `nodes`, of MariaDB or of MySQL."""
 import itertools
 import signal
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 
@@ -300,6 +301,23 @@ class OneServer:
         assert second.error('insert into seat values (2)', 'commit') == DEADLOCK
         assert second.error('begin', *lock.split('; '), 'select count(*) from seat', 'insert into seat values (2)', 'commit') is None
 
+    def test_slow_holder_of_a_busy_row_does_not_starve(self, scene):
+        scene.admin[1]('create table mutex (id int primary key)', 'insert into mutex values (1)',
+                       'create table seat (id int auto_increment primary key)')
+        lock, write = ('rollback', 'begin', 'select * from mutex for update'), ('insert into seat values ()', 'commit')
+        quick, slow, done = scene.session(1), scene.session(2), threading.Event()
+
+        def keep_busy():
+            while not done.is_set():
+                assert quick.error(*lock, *write) in (None, DEADLOCK)
+        busy = scene.pool.submit(keep_busy)
+        try:
+            until(lambda: scene.admin[2]('select 1 from seat limit 1'), 'the row is busy')
+            assert any(slow.error(*lock, 'do sleep(0.1)', *write) is None for _ in range(60))
+        finally:
+            done.set()
+        busy.result()
+
     def test_serializable_has_no_write_skew(self, scene):
         scene.admin[1]('create table t (id int primary key, n int)', 'insert into t values (1, 50), (2, 50)')
         locks = ['rollback', 'set transaction isolation level serializable', 'begin', 'select sum(n) from t']
@@ -312,6 +330,17 @@ class OneServer:
         assert holder.error('insert into b values (2)') is not None
         holder.close()
         assert scene.admin[3]('select * from b') == ((1,),)
+
+    def test_cascade_changes_no_table_under_lock_tables(self, scene):
+        scene.admin[1]('create table parent (id int primary key)', 'create table `chi``ld` (id int primary key, '
+                       'foreign key (id) references parent (id) on delete cascade)', 'create table b like parent',
+                       'insert into parent values (1)', 'insert into `chi``ld` values (1)')
+        holder = scene.session(2, 'lock tables `chi``ld` read, b write')
+        scene.admin[1]('delete from parent')
+        assert holder('select * from `chi``ld`') == ((1,),)
+        assert holder.error('insert into b values (1)') is not None
+        holder.close()
+        assert scene.admin[2]('select * from `chi``ld`') == ()
 
     def test_ddl_under_lock_tables_destroys_no_row_of_another_node(self, scene):
         scene.admin[1]('create table t (id int primary key)')

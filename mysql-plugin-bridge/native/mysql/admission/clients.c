@@ -56,12 +56,20 @@ static enum wait_end look(void *thread, bool is_stuck) {
     return node_is_stopping() ? WAIT_CUT_OFF : WAIT_OVER;
 }
 
+static void raise_kill(void *thread) {
+    if (server.is_killed(thread) == ER_QUERY_TIMEOUT) {
+        server_raise(ER_QUERY_TIMEOUT, "Query execution was interrupted, maximum statement execution time exceeded");
+    } else {
+        server_raise(ER_QUERY_INTERRUPTED, "Query execution was interrupted");
+    }
+}
+
 static void fail(void *thread, enum wait_end reason) {
     switch (reason) {
     case WAIT_OVER: break;
     case WAIT_TIMED_OUT: server_raise(ER_LOCK_WAIT_TIMEOUT, WAIT_TIMED_OUT_TEXT); break;
     case WAIT_CUT_OFF: error_not_ready(); break;
-    case WAIT_KILLED: server_raise(ER_QUERY_INTERRUPTED, "Query execution was interrupted"); break;
+    case WAIT_KILLED: raise_kill(thread); break;
     case WAIT_IN_THE_WAY:
         error_conflict();
         server.roll_back_all(thread, 1);

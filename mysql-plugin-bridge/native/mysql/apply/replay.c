@@ -6,6 +6,7 @@
 #include "annotation.h"
 #include "bare_keys.h"
 #include "base/symbols.h"
+#include "cascade_locks.h"
 #include "client/fresh_reads.h"
 #include "definition.h"
 #include "digest/outcome.h"
@@ -137,6 +138,13 @@ static bool imitate_annotation(struct replayer *replayer, struct sql *sql) {
     return annotation_imitate(&replayer->annotation, sql);
 }
 
+static bool follow_annotation(struct replayer *replayer, struct sql *sql, int64_t seqno) {
+    if (cascade_locks_are_named(&replayer->annotation)) {
+        return cascade_locks_take(&replayer->annotation, sql);
+    }
+    return other_series_may_compute(sql, &replayer->annotation, seqno) && imitate_annotation(replayer, sql);
+}
+
 static bool forget_annotation(struct replayer *replayer, struct sql *sql) {
     replayer->is_annotated = replayer->is_annotated && !annotation_forget(sql);
     return !replayer->is_annotated;
@@ -173,8 +181,7 @@ static bool run_rows(struct replayer *replayer, struct sql *sql, struct bytes ev
         } else if (logs_statement_texts() && statement_text_unpack(event, &replayer->next_text)) {
             ok = end_piece(replayer, sql);
         } else if (annotation_read(event, &replayer->annotation)) {
-            ok = end_piece(replayer, sql) && other_series_may_compute(sql, &replayer->annotation, seqno) &&
-                 imitate_annotation(replayer, sql);
+            ok = end_piece(replayer, sql) && follow_annotation(replayer, sql, seqno);
             key_columns = annotation_value(&replayer->annotation, BARE_KEYS_FIELD);
         } else if (!binlog_is_remark(event)) {
             ok = fail(sql, "it has an event of unknown type");

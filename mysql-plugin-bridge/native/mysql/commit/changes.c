@@ -15,6 +15,7 @@
 #include "mysql/admission/turns.h"
 #include "mysql/admission/upgrade.h"
 #include "mysql/apply/annotation.h"
+#include "mysql/apply/cascade_locks.h"
 #include "mysql/apply/statement_text.h"
 #include "mysql/node/common_settings.h"
 #include "mysql/node/node.h"
@@ -30,6 +31,8 @@
 
 #include <stdio.h>
 #include <string.h>
+
+#define NO_ROOM "Memory or disk space ran out for the transaction's write set"
 
 static void __attribute__((format(printf, 3, 4))) refuse(struct changes *changes, enum server_error error, const char *format, ...) {
     if (!changes->error) {
@@ -339,7 +342,7 @@ static void read_cache(struct changes *changes, char *cache, bool is_transaction
         failed = server.cache_next(storage, &at, &length);
     }
     if (changes->keys.failed || begun.failed) {
-        refuse(changes, ER_ERROR_DURING_COMMIT, "Memory or disk space ran out for the transaction's write set");
+        refuse(changes, ER_ERROR_DURING_COMMIT, NO_ROOM);
     } else if (failed || begun.length > 0) {
         refuse(changes, ER_ERROR_DURING_COMMIT, "Carillon cannot read the transaction from the binary log's cache");
     }
@@ -371,6 +374,23 @@ static void add_source_gtid(struct changes *changes, THD *thread) {
     }
 }
 
+static void add_cascade_locks(struct changes *changes) {
+    struct text fields = {0};
+    struct text annotation = {0};
+    for (size_t i = 0; i < table_count(changes); i++) {
+        cascade_locks_annotate(&table_at(changes, i)->cascaded, &fields);
+    }
+    if (fields.length > 0) {
+        annotation_add_event(&fields, &annotation);
+        add_data(changes, bytes_of_text(&annotation));
+    }
+    if (fields.failed || annotation.failed || changes->keys.failed) {
+        refuse(changes, ER_ERROR_DURING_COMMIT, NO_ROOM);
+    }
+    text_free(&fields);
+    text_free(&annotation);
+}
+
 void changes_collect(struct changes *changes, const struct observed *observed) {
     const struct observed_caches *caches = observed_caches(observed);
     if (observed_gtid(observed)->kind != GTID_AUTOMATIC) {
@@ -388,6 +408,9 @@ void changes_collect(struct changes *changes, const struct observed *observed) {
     changes->guidance.is_mixed = changes->keys.is_mixed;
     read_cache(changes, caches->statement, false, false);
     read_cache(changes, caches->transaction, true, caches->is_definition);
+    if (changes->keys.is_serial && !changes->keys.is_mixed && !changes->error) {
+        add_cascade_locks(changes);
+    }
     if (changes->keys.is_partial) {
         refuse(changes, ER_NOT_SUPPORTED_YET, "Carillon needs all columns of a row's keys: SET binlog_row_image = FULL");
     }
