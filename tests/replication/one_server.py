@@ -91,6 +91,15 @@ class Scene:
             self.option(node, 'dbug=')
             self.option(node, f'signal={BEFORE_APPLYING}')
 
+    @contextmanager
+    def not_ready(self, node):
+        """The server refuses statements as it does while it is cut off."""
+        self.admin[node]('set global wsrep_reject_queries = "ALL"')
+        try:
+            yield
+        finally:
+            self.admin[node]('set global wsrep_reject_queries = "NONE"')
+
     def overtaken(self, locks, write):
         """
         A transaction on n2 takes `locks`. Then n1 commits `write`, which n2 has yet to apply when the transaction commits a row of its own.
@@ -242,6 +251,23 @@ class OneServer:
                 late.cursor().execute('select * from t')
         with pytest.raises(pymysql.OperationalError):
             log_in()
+
+    @pytest.mark.parametrize('end', ['rollback', 'commit', 'rollback to s'])
+    @pytest.mark.parametrize('begin', ['begin', 'set autocommit = 0'])
+    def test_end_that_a_node_refuses_leaves_nothing_to_commit(self, scene, begin, end):
+        scene.admin[1]('create table t (id int primary key)')
+        session = scene.session(2, begin, 'savepoint s', 'insert into t values (1)')
+        with scene.not_ready(2):
+            has_committed = session.error(end) is None and end == 'commit'
+        assert session.error('begin') in (None, DEADLOCK)
+        assert session('begin', 'insert into t values (2)', 'commit', 'select * from t') == (((1,), (2,)) if has_committed else ((2,),))
+
+    def test_unlock_that_a_node_refuses_leaves_no_lock(self, scene):
+        scene.admin[1]('create table t (id int primary key)')
+        holder = scene.session(2, 'lock tables t write')
+        with scene.not_ready(2):
+            holder.error('unlock tables')
+        assert scene.session(2, 'set lock_wait_timeout = 10')('select * from t') == ()
 
     # ---- locking reads
 

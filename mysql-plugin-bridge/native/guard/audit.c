@@ -14,6 +14,7 @@
 #include "global_settings.h"
 #include "mariadb/local_query.h"
 #include "parameter_values.h"
+#include "refused_ends.h"
 #include "scheduled_events.h"
 #include "server.h"
 #include "strict.h"
@@ -172,6 +173,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
         client_statement_note_execution(session);
     } else if (event->kind == GENERAL_ERROR) {
         has_engine_rolled_back |= is_engines_commit_error(event);
+        refused_ends_note_error(session, event->error);
     } else if (event->kind == GENERAL_WARNING) {
         created_table_note_warning(event->error, (struct bytes){(const uint8_t *)event->command, event->command_length});
     } else if (event->kind == GENERAL_STATUS) {
@@ -180,6 +182,7 @@ static void on_general(const struct guard_host *host, void *session, const struc
             mariadb.abort_transaction(session); // the client's next statement gets error 1213, as after a conflict
         }
         has_engine_rolled_back = false;
+        refused_ends_finish(session);
         host->session_statement_ends(session, event->error != 0);
         if (mariadb.protocol_command(session) == COMMAND_RESET || mariadb.protocol_command(session) == COMMAND_CHANGE_USER) {
             host->session_was_reset(session);

@@ -78,7 +78,8 @@ int admission_begin(struct observed *observed, int *error) {
         *session_value(thread, SESSION_BEGAN_AT) = node_is_ready() ? (uint64_t)monitor_reached(&node_provider()->commit) : 0;
         return 0;
     }
-    if (!takes_clients()) {
+    // One server never refuses these, so a client goes on as if its transaction and its locks had ended. A commit is judged later.
+    if (!takes_clients() && !command_ends_work(server.command_of(thread))) {
         error_not_ready();
         *error = ER_UNKNOWN_COM_ERROR;
         return 0;

@@ -104,3 +104,8 @@ bool command_unlocks_tables(int command) { return is_named(command, "unlock_tabl
 bool command_unlocks_server(int command) { return is_named(command, "unlock_tables") || is_named(command, "unlock_instance"); }
 
 bool command_begins_transaction(int command) { return is_named(command, "begin"); }
+
+bool command_ends_work(int command) {
+    return is_named(command, "commit") || is_named(command, "rollback") || is_named(command, "rollback_to_savepoint") ||
+           command_unlocks_server(command);
+}

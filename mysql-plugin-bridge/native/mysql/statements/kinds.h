@@ -52,6 +52,8 @@ bool command_unlocks_tables(int command);
 bool command_begins_transaction(int command);
 // Whether it ends the locks of a backup.
 bool command_unlocks_server(int command);
+// COMMIT, any ROLLBACK, and UNLOCK.
+bool command_ends_work(int command);
 // Returns the server's name for a statement that another vendor or a later version has added. Returns NULL for a known statement, and for
 // the number that a session has between statements.
 const char *name_of_unknown_command(int command);
