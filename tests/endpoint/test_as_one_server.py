@@ -57,6 +57,18 @@ def test_port_for_reads_lends_no_lock(office):
         assert error_of(rival, f'select id from job {SHARE} nowait') == LOCKED
 
 
+def test_deadlock_behind_the_columns_of_a_result_reaches_the_client(office):
+    """The endpoint keeps the columns' definitions back while it may still replay. The driver checks the numbers of the packets."""
+    with office.client() as heavy, office.client() as light, ThreadPoolExecutor(1) as pool:
+        value(heavy, 'insert into job values (2, 0)', 'begin', 'update job set n = 1 where id = 2', 'insert into job values (3, 0), (4, 0)')
+        value(light, 'begin', 'select id from job where id = 1 for update')
+        waiting = pool.submit(value, heavy, 'update job set n = 1 where id = 1')
+        until(lambda: office.cluster.status(office.writer, 'innodb_row_lock_current_waits') != '0', 'the update waits')
+        assert error_of(light, 'select id from job where id >= 2 for update') == DEADLOCK
+        waiting.result()
+        assert value(light, 'select n from job where id = 1') == 0
+
+
 def test_writer_answers_at_once_for_a_server_that_is_locked(office):
     """After these two settings, the endpoint asks the locked server for the session's variables."""
     with office.client() as client, office.reader() as reader:

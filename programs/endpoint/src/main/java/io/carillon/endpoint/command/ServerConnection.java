@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -545,6 +546,12 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter impleme
         }
         instead.release();
         return other;
+    }
+
+    /** Should the client get that error after all, it must follow the last packet that the client has. */
+    @Override
+    public void withheld(final int sequence) {
+        Objects.requireNonNull(current().error)[Packets.SEQUENCE_OFFSET] = (byte) sequence;
     }
 
     @Override

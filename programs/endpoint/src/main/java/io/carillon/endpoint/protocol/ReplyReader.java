@@ -29,6 +29,9 @@ public final class ReplyReader {
         /** The same of an error, which ends the reply; {@link #WITHHELD}: nothing of the reply, as far as it is in {@code in}. */
         @Nullable ByteBuf error(ByteBuf in, int packet, int payloadLength);
 
+        /** The error was withheld, and with it the packets from the one with the number {@code sequence} on. */
+        void withheld(int sequence);
+
         /** A statement was prepared; the number by which the client is to know it. */
         int prepared(int statement, int columns, int parameters);
 
@@ -220,6 +223,7 @@ public final class ReplyReader {
             }
             final ByteBuf other = replies.error(in, packet, length);
             if (other == WITHHELD) {
+                replies.withheld(in.getUnsignedByte(from + Packets.SEQUENCE_OFFSET));
                 from = packet; // definitions, mostly, which a server sends before it waits for locks
             }
             replace(in, packet, other);

@@ -53,6 +53,11 @@ class ReplyReaderTest {
         }
 
         @Override
+        public void withheld(final int sequence) {
+            events.add("withheld " + sequence);
+        }
+
+        @Override
         public int prepared(final int statement, final int columns, final int parameters) {
             events.add("prepared " + statement + " " + columns + " " + parameters);
             return statement + 100;
