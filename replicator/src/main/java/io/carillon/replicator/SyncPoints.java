@@ -31,6 +31,8 @@ final class SyncPoints {
     private long causalReads;
     private SharedPositions shared = SharedPositions.unshared();
     private boolean isBlocked;
+    /** The holders of leases must hear of reads here, which no request for a lease has told them. */
+    private boolean hasUntoldReads;
     private long leaseSeqno;
     private long leaseEnd = RingEffects.NO_LEASE;
 
@@ -47,7 +49,7 @@ final class SyncPoints {
 
     /** See {@link io.carillon.wsrep.ReplicationEngine#lease}. */
     void askForLease(final long reader, final long askedAt) {
-        if (!node.local.isSlow && node.isActive()) {
+        if (takesLeases()) {
             shared.reader(reader);
             if (isBlocked) {
                 node.group.leaseAtAnyDistance(askedAt);
@@ -55,6 +57,10 @@ final class SyncPoints {
                 node.group.lease(askedAt);
             }
         }
+    }
+
+    private boolean takesLeases() {
+        return !node.local.isSlow && node.isActive();
     }
 
     void onLease(final long seqno, final long end) {
@@ -80,6 +86,7 @@ final class SyncPoints {
         if (!isHopeless && (node.isActive() || node.takeover.holds())) {
             collecting.addLong(call);
             causalReads++;
+            hasUntoldReads |= !takesLeases();
         } else {
             node.application.onSyncPoint(call, node.isActive() ? ReplicatedApplication.TOO_FAR_BEHIND : -1);
         }
@@ -92,6 +99,10 @@ final class SyncPoints {
         }
         final LongArrayList calls = collecting;
         collecting = new LongArrayList();
+        if (hasUntoldReads) {
+            hasUntoldReads = false;
+            node.group.lease(RingEffects.NO_LEASE);
+        }
         final long barrier = node.group.barrier();
         if (barrier < 0) {
             answer(calls, -1);

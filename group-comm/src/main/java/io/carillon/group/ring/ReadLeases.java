@@ -90,7 +90,8 @@ final class ReadLeases {
     /** See {@link RingCore#lease}. A member that wants no lease asks all the same, since that tells the others of its reads. */
     void ask(final long askedAt, final boolean atAnyDistance) {
         readsUntilNs = machine.nowNs + READS_NS;
-        if (!machine.isOperational() || machine.tail.configurations().latest().protocol() < ProtocolRange.ONE_SERVER) {
+        if (askedAt == RingEffects.NO_LEASE || !machine.isOperational()
+            || machine.tail.configurations().latest().protocol() < ProtocolRange.ONE_SERVER) {
             return;
         }
         final Ring ring = machine.ring;

@@ -261,7 +261,8 @@ public final class RingCore {
 
     /**
      * Asks for a lease for reads, which {@link RingEffects#lease} may bring. It counts from {@code askedAt}, in nanoseconds of any steady
-     * clock, which the reader has looked at before this call.
+     * clock, which the reader has looked at before this call. With {@link RingEffects#NO_LEASE} it asks for none, and only lets its next
+     * barriers say that clients read here.
      */
     public void lease(final long nowNs, final long askedAt) {
         enter(nowNs);

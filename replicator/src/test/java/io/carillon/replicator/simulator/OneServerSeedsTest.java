@@ -32,6 +32,12 @@ class OneServerSeedsTest {
         assertDoesNotThrow(() -> NodeRuns.runAsOneServer(13_368, NodeRuns.ONE_SERVER_EVENTS, NodeBug.NONE, Set.of()));
     }
 
+    /** A node that takes no lease yet shows a holder's own commit, before the holder's server has committed it. */
+    @Test
+    void holdersHearOfReadsWithoutALease() {
+        assertDoesNotThrow(() -> NodeRuns.runAsOneServer(18_412, NodeRuns.ONE_SERVER_EVENTS, NodeBug.NONE, Set.of()));
+    }
+
     @Test
     void noReadIsStaleAndNoTwoHoldersCommit() {
         final long first = Long.getLong("carillon.one.first", 1);
