@@ -38,6 +38,12 @@ class OneServerSeedsTest {
         assertDoesNotThrow(() -> NodeRuns.runAsOneServer(18_412, NodeRuns.ONE_SERVER_EVENTS, NodeBug.NONE, Set.of()));
     }
 
+    /** A joiner's log is reset while its donor copies. It refuses that copy, and asks for another. */
+    @Test
+    void aCopyFromBeforeAResetIsRefused() {
+        assertDoesNotThrow(() -> NodeRuns.runAsOneServer(18_962, NodeRuns.ONE_SERVER_EVENTS, NodeBug.NONE, Set.of()));
+    }
+
     @Test
     void noReadIsStaleAndNoTwoHoldersCommit() {
         final long first = Long.getLong("carillon.one.first", 1);

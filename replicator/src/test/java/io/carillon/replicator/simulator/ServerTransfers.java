@@ -25,8 +25,9 @@ final class ServerTransfers {
     private boolean isAwaiting;
     /** It was fed by a sidecar before: it has engines open, and takes no snapshot. */
     private boolean isResumed;
-    /** It was brought what the server before it had asked for. */
+    /** It was brought what the server before it had asked for, or what it had asked for before its node entered the group anew. */
     private boolean isForeign;
+    private boolean hasEnteredAnew;
     /** How often it was asked for a copy. */
     private long donations;
     /** The last of them is on its way. */
@@ -83,6 +84,11 @@ final class ServerTransfers {
         return true;
     }
 
+    /** Its node enters the group, and so gives up any donor. */
+    void entered() {
+        hasEnteredAnew |= isAwaiting;
+    }
+
     /** The group says that it needs a snapshot. */
     void isNeeded() {
         if (isResumed) {
@@ -133,7 +139,8 @@ final class ServerTransfers {
     /** A donor's copy arrives, for which server number {@code asker} of this node asked: it has the same address, whoever runs there. */
     void receive(final int asker, final ServerTable.Snapshot copy) {
         isAwaiting = false;
-        isForeign = asker != asking;
+        isForeign = asker != asking || hasEnteredAnew;
+        hasEnteredAnew = false;
         marks.hit(NodeMark.SNAPSHOT_TAKEN);
         table.restore(copy);
         feed.goesOn();

@@ -289,6 +289,8 @@ final class SimulatedServer implements ReplicatedApplication {
     public void onView(final View view, final ViewUse use) {
         if (view.status() == View.Status.PRIMARY && use == ViewUse.CHANGE) {
             votes.castAgain();
+        } else if (use == ViewUse.CONNECTED_ONLY) {
+            transfers.entered();
         }
         feed.view(view, use);
     }
