@@ -3,7 +3,8 @@
 """Fresh reads and locks between the nodes."""
 import pytest
 
-from replication.one_server import OneServer
+from replication.one_server import DEADLOCK, OneServer
+from rig import until
 
 
 @pytest.fixture
@@ -12,4 +13,20 @@ def nodes(shared_cluster):
 
 
 class TestMariaDb(OneServer):
-    pass
+    def test_lock_that_gets_ahead_of_a_waiting_applier_does_not_stop_the_node(self, scene):
+        """
+        The server aborts only those who have the lock when the applier begins to wait, and here it cannot abort the first holder. When
+        InnoDB reorganizes the page, it puts the late holder before the applier.
+        """
+        scene.admin[1]('create table t (id int primary key, pad varchar(2000))', "insert into t values (1, ''), (2, ''), (3, '')")
+        gap = 'select * from t where id > 5 for update'
+        first = scene.session(2, 'select * from t', 'set wsrep_on = off', 'begin', gap)
+        late = scene.session(2, 'set wsrep_sync_wait = 0')
+        scene.admin[1]("insert into t values (9, '')")
+        until(lambda: late("show global status like 'innodb_row_lock_current_waits'")[0][1] != '0', 'the applier waits')
+        late('begin', gap)
+        first.error('do 0')
+        first(*(f"update t set pad = repeat('a', {length}) where id = {1 + length % 2}" for length in range(1000, 1100)))
+        first.close()
+        assert scene.admin[2]('select id from t where id = 9') == ((9,),)
+        assert late.error('commit') == DEADLOCK

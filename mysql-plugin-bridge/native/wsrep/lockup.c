@@ -307,6 +307,19 @@ static void clear_way_of_pauser(struct provider *p) {
     }
 }
 
+// The server aborts those who have a row's lock when an applier begins to wait for it. It misses a later lock that InnoDB moves ahead when
+// it reorganizes the page. That client may itself wait for the applier, to read or to commit.
+static void clear_row_locks(struct provider *p, void *thread) {
+    if (now_ns() - p->watch->innodb_asked_at < INNODB_PERIOD) {
+        return;
+    }
+    uint64_t blockers[INNODB_HOLDERS_MAX];
+    for (int left = innodb_lock_holders(server_connection(thread), blockers, INNODB_HOLDERS_MAX); left-- > 0;) {
+        server_abort_transaction(thread, blockers[left]);
+    }
+    p->watch->innodb_asked_at = now_ns();
+}
+
 static bool look_at_turn(struct provider *p, struct lockup *lockup, int64_t turn) {
     struct look look = {.p = p, .blocked = {.lockup = lockup, .turn = turn}};
     const bool stands = turn == lockup->turn;
@@ -320,6 +333,9 @@ static bool look_at_turn(struct provider *p, struct lockup *lockup, int64_t turn
     }
     if (thread && !look.found && stands) {
         server_visit_waiting(thread, turn, look_at, &look);
+    }
+    if (thread && !look.found && stands) {
+        clear_row_locks(p, thread);
     }
     if (!look.found) {
         lockup->since = 0;
