@@ -162,14 +162,24 @@ static bool write_name(struct handler *handler, const uint8_t *row, uint8_t *nam
 
 unsigned handler_key_length(const struct handler *handler, uintptr_t parts) { return key_length(handler->table, 0, parts, parts); }
 
-// A row of zeros has a name of zeros, unless InnoDB names the rows by its own counter. The primary key is a table's first index.
-struct row_naming handler_naming(struct handler *handler, bool is_partitioned) {
-    const size_t prefix = is_partitioned ? PARTITION_BYTES : 0;
+// A row of zeros has a name of zeros, unless InnoDB names the rows by its own counter. That counter is 0 for the row of a sequence, which
+// only a key of the same length and value could be taken for.
+static bool may_be_named_by_counter(struct handler *handler, const void *row, size_t prefix) {
     uint8_t name[PARTITION_BYTES + ROW_NAME_BYTES_MAX];
     memset(name, 0, prefix + ROW_ID_BYTES);
     if (!write_name(handler, zeros, name) || memcmp(name + prefix, zeros, ROW_ID_BYTES) != 0) {
+        return true;
+    }
+    memset(name, UNWRITTEN, prefix + ROW_ID_BYTES + 1);
+    return !write_name(handler, row, name) || (memcmp(name + prefix, zeros, ROW_ID_BYTES) == 0 && name[prefix + ROW_ID_BYTES] == UNWRITTEN);
+}
+
+// The primary key is a table's first index. The server crashes if it is asked for that of a table without any.
+struct row_naming handler_naming(struct handler *handler, const void *row, bool is_partitioned) {
+    if (may_be_named_by_counter(handler, row, is_partitioned ? PARTITION_BYTES : 0)) {
         return (struct row_naming){0};
     }
+    uint8_t name[PARTITION_BYTES + ROW_NAME_BYTES_MAX];
     const unsigned length = handler_key_length(handler, UINT32_MAX);
     name[length] = UNWRITTEN;
     if (is_partitioned) { // whose name may begin with the partition's number

@@ -27,8 +27,8 @@ unsigned handler_row_lock(const struct handler *handler);
 unsigned handler_key_length(const struct handler *handler, uintptr_t parts);
 // The server has given the handler that row. Call it before the next two.
 void handler_note_row(const struct handler *handler, const void *row);
-// The handler must have read a row. `is_partitioned` is only for MySQL's handler of a whole partitioned table.
-struct row_naming handler_naming(struct handler *handler, bool is_partitioned);
+// The handler has read `row`. `is_partitioned` is only for MySQL's handler of a whole partitioned table.
+struct row_naming handler_naming(struct handler *handler, const void *row, bool is_partitioned);
 // As held_table_row.
 uint64_t handler_name_row(struct handler *handler, struct row_naming naming, const void *row, const struct held_table *table);
 

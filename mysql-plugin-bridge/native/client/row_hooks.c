@@ -127,9 +127,9 @@ static bool find_table(struct handler *handler, struct use *use) {
     return use->table != NULL;
 }
 
-static struct row_naming naming_of(const struct use *use) {
+static struct row_naming naming_of(const struct use *use, const void *row) {
     if (!use->known->has_naming) {
-        use->known->naming = handler_naming(use->handler, use->handler->methods == partitioned.methods);
+        use->known->naming = handler_naming(use->handler, row, use->handler->methods == partitioned.methods);
         use->known->has_naming = true;
     }
     return use->known->naming;
@@ -142,12 +142,12 @@ static uint64_t name_row(const struct use *use, const void *row) {
         return ROW_UNKNOWN;
     }
     handler_note_row(use->handler, row);
-    return handler_name_row(use->handler, naming_of(use), row, use->table);
+    return handler_name_row(use->handler, naming_of(use, row), row, use->table);
 }
 
-static bool is_whole_primary_key(const struct use *use, uintptr_t parts) {
-    return parts && use->known->uses_first_index && naming_of(use).length > 0 &&
-           handler_key_length(use->handler, parts) == naming_of(use).length;
+static bool is_whole_primary_key(const struct use *use, const void *row, uintptr_t parts) {
+    return parts && use->known->uses_first_index && naming_of(use, row).length > 0 &&
+           handler_key_length(use->handler, parts) == naming_of(use, row).length;
 }
 
 static bool locks_gaps(const void *session) { return server.isolation(session) > READ_COMMITTED; }
@@ -178,7 +178,7 @@ static void note_locking_read(struct handler *handler, const void *row, enum rea
     const bool is_scan = error || reach == BY_SCAN;
     const bool has_gaps = locks_gaps(use.session);
     use.table->has_gaps |= is_scan && has_gaps;
-    if (!is_scan && has_gaps && reach == BY_ANY_KEY && !is_whole_primary_key(&use, parts)) {
+    if (!is_scan && has_gaps && reach == BY_ANY_KEY && !is_whole_primary_key(&use, row, parts)) {
         use.table->open_lookups++;
         thread.lookup = handler;
     }
