@@ -3,7 +3,8 @@
 """Fresh reads and locks between the nodes."""
 import pytest
 
-from replication.one_server import OneServer
+from replication.one_server import DEADLOCK, OneServer
+from rig import until
 
 QUERY_TIMEOUT = 3024
 
@@ -14,6 +15,16 @@ def nodes(shared_mysql_group):
 
 
 class TestMySql(OneServer):
+    def test_lock_tables_that_waits_ahead_of_an_applier_gets_a_deadlock(self, scene):
+        scene.admin[1]('create table t (id int primary key)')
+        reader, waiter = scene.session(2, 'begin', 'select * from t'), scene.session(2)
+        error = scene.pool.submit(waiter.error, 'lock tables t write')
+        until(lambda: scene.admin[2]("select 1 from performance_schema.metadata_locks where lock_status = 'PENDING'"), 'it waits')
+        scene.admin[1]('insert into t values (1)')
+        assert error.result() == DEADLOCK
+        assert waiter('select * from t') == ((1,),)
+        reader('commit')
+
     def test_wait_for_a_named_lock_ends_at_the_statements_time_limit(self, scene):
         name = f"'{scene.database}'"
         scene.session(1, f'do get_lock({name}, 0)')

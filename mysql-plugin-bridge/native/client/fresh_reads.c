@@ -82,14 +82,15 @@ static enum wait_end confirm_login(void *session) {
     return WAIT_OVER;
 }
 
-// An applier that needs a table of LOCK TABLES waits until the client unlocks it. So that client waits only while the appliers move.
+// An applier that needs a table of LOCK TABLES waits until the client unlocks it. So that client waits only while the appliers move, or
+// on MySQL until the watch for locks has found it in their way.
 static enum wait_end await_under_table_locks(struct provider *p, void *session) {
     static _Atomic int64_t stuck_at = WSREP_SEQNO_UNDEFINED;
     enum wait_end end = WAIT_TIMED_OUT;
     const int64_t deadline = now_ns() + p->options.causal_read_timeout;
     for (int64_t reached; end == WAIT_TIMED_OUT && (reached = monitor_reached(&p->apply)) != stuck_at && now_ns() < deadline;) {
-        end = await_fresh(p, session, now_ns(), LOCKED_PATIENCE);
-        stuck_at = end == WAIT_TIMED_OUT ? reached : stuck_at;
+        end = await_fresh(p, session, now_ns(), has_plugin() ? deadline - now_ns() : LOCKED_PATIENCE);
+        stuck_at = end == WAIT_TIMED_OUT ? reached : end == WAIT_IN_THE_WAY ? monitor_reached(&p->apply) : stuck_at;
     }
     return end == WAIT_KILLED ? end : WAIT_OVER;
 }
