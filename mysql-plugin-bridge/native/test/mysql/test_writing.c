@@ -221,7 +221,7 @@ static void rows_that_appliers_would_miss(void) {
     add_rows(&events, "item", BINLOG_DELETE, "1|5", NULL, true);
     add_change(&events, "-item 2|6");
     client_begin(&client, bytes_of(&events));
-    CHECK(data_is("rows rbr_exec_mode=IDEMPOTENT rows. rbr_exec_mode=STRICT rows. "));
+    CHECK(data_is("rows rbr_exec_mode=IDEMPOTENT rows. rbr_exec_mode=STRICT rows. cascade_database=d cascade_table=item "));
     text_free(&events);
 }
 
