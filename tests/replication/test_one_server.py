@@ -30,3 +30,19 @@ class TestMariaDb(OneServer):
         first.close()
         assert scene.admin[2]('select id from t where id = 9') == ((9,),)
         assert late.error('commit') == DEADLOCK
+
+    def test_client_that_is_aborted_as_its_command_begins_does_not_stop_the_node(self, scene):
+        """The server then forgets the kill, so the client would wait for the applier that waits for its lock."""
+        point = 'carillon_command_begins'
+        scene.admin[1]('create table t (id int primary key, n int)', 'insert into t values (1, 0)')
+        holder = scene.session(2, 'begin', 'select * from t where id = 1 for update')
+        watcher = scene.session(2, 'set wsrep_sync_wait = 0')
+        scene.option(2, f'dbug=d,{point}')
+        read = scene.pool.submit(holder.error, 'select * from t')
+        until(lambda: scene.nodes.status(2, 'wsrep_debug_sync_waiters') == point, 'the command begins')
+        scene.option(2, 'dbug=')
+        scene.admin[1]('update t set n = 1')
+        until(lambda: watcher("select 1 from information_schema.processlist where command = 'Killed'"), 'the holder is killed')
+        scene.option(2, f'signal={point}')
+        assert read.result(timeout=10) == DEADLOCK
+        assert scene.admin[2].one('select n from t') == 1

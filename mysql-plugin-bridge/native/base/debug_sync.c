@@ -22,6 +22,7 @@ static const char *const names[DEBUG_SYNC_POINTS] = {
     [DEBUG_SYNC_BATCH_FAILED] = "carillon_batch_failed",
     [DEBUG_SYNC_BATCH_MEMBER_RETRIED] = "carillon_batch_member_retried",
     [DEBUG_SYNC_BATCH_POSITION] = "carillon_batch_position_written",
+    [DEBUG_SYNC_COMMAND_BEGINS] = "carillon_command_begins",
     [DEBUG_SYNC_DDL_BEGINS] = "carillon_ddl_begins",
     [DEBUG_SYNC_DDL_COMMITTED] = "carillon_ddl_committed",
     [DEBUG_SYNC_DDL_ENDED] = "carillon_ddl_ended",

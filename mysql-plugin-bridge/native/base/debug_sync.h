@@ -30,6 +30,7 @@ enum debug_sync_point {
     DEBUG_SYNC_BATCH_FAILED,         // ours: the server has rolled back a batch, and is about to write its position
     DEBUG_SYNC_BATCH_MEMBER_RETRIED, // ours: a member of that batch has been applied alone
     DEBUG_SYNC_BATCH_POSITION,       // ours: the server has written that position, and has none of the members
+    DEBUG_SYNC_COMMAND_BEGINS,       // ours: MariaDB has read a command within a transaction, and is about to forget earlier kills
     DEBUG_SYNC_DDL_BEGINS,           // ours, like the next three: docs/internals/long-ddl.md
     DEBUG_SYNC_DDL_COMMITTED,
     DEBUG_SYNC_DDL_ENDED,

@@ -31,6 +31,7 @@ struct server_buffer {
 
 static void *wait_variable, *dirty_variable;
 static int (*kill_level)(const void *session);
+static const char *(*transaction_state)(const void *session);
 static authenticate *_Atomic servers_check;
 static void (*instruments[2])(uintptr_t first, uintptr_t second);
 
@@ -53,9 +54,13 @@ static bool may_stop_appliers(void *session) {
     return pause.connection != 0 && pause.connection == (uint32_t)server_connection(session);
 }
 
-// An applier that needs a lock kills its holder's statement.
+// An applier that needs a lock aborts its holder, and kills the statement. The server forgets a kill that comes just as a command begins,
+// and aborts nobody twice.
 static enum wait_end look(void *session, bool is_stuck) {
     (void)is_stuck;
+    if (strcmp(transaction_state(session), "must_abort") == 0) {
+        own_kill(session, KILL_QUERY, 0, NULL);
+    }
     return kill_level(session) ? WAIT_KILLED : WAIT_OVER;
 }
 
@@ -94,11 +99,16 @@ static void note_call(int which, uintptr_t first, uintptr_t second) {
     instruments[which](first, second);
     const int command = (int)first;
     const bool reads = command == COMMAND_USE || command == COMMAND_FIELD_LIST || command == COMMAND_CHANGE_USER;
-    void *session = client_provider && reads ? mariadb.session() : NULL;
+    struct provider *p = client_provider;
+    void *session = p && (reads || debug_sync_is_on(&p->debug_sync, DEBUG_SYNC_COMMAND_BEGINS)) ? mariadb.session() : NULL;
     if (!session || mariadb.protocol_command(session) != command) {
         return;
     }
-    if (command == COMMAND_CHANGE_USER) {
+    if (!reads) {
+        if (mariadb.transaction(session) != UINT64_MAX) {
+            debug_sync(&p->debug_sync, DEBUG_SYNC_COMMAND_BEGINS);
+        }
+    } else if (command == COMMAND_CHANGE_USER) {
         fresh_login_begins(session);
     } else if (wants_fresh_reads(session)) {
         fresh_statement_ends();
@@ -148,6 +158,7 @@ void mariadb_clients_start(struct provider *p) {
         return;
     }
     const bool works = !protection_is_off(PROTECTION_FRESH_READS) && mariadb_find() && symbol_bind(&kill_level, SYMBOL_THD_KILL_LEVEL) &&
+                       symbol_bind(&transaction_state, SYMBOL_WSREP_THD_TRANSACTION_STATE_STR) &&
                        (wait_variable = mariadb.variable("wsrep_sync_wait", strlen("wsrep_sync_wait"))) &&
                        (dirty_variable = mariadb.variable("wsrep_dirty_reads", strlen("wsrep_dirty_reads"))) &&
                        (is_installed || (is_installed = change_default() && watch_commands()));
