@@ -18,7 +18,7 @@ class TestMySql(OneServer):
     def test_lock_tables_that_waits_ahead_of_an_applier_gets_a_deadlock(self, scene):
         scene.admin[1]('create table t (id int primary key)')
         reader, waiter = scene.session(2, 'begin', 'select * from t'), scene.session(2)
-        error = scene.pool.submit(waiter.error, 'lock tables t write')
+        error = scene.pool.submit(waiter.error, '/* from a mapper */ lock\ntables t write')
         until(lambda: scene.admin[2]("select 1 from performance_schema.metadata_locks where lock_status = 'PENDING'"), 'it waits')
         scene.admin[1]('insert into t values (1)')
         assert error.result() == DEADLOCK

@@ -1,8 +1,8 @@
 // Copyright 2026 The Carillon authors
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// The queries for blockers have these columns: the session that waits, its blocker, whether that waits for a row lock or in LOCK TABLES,
-// and its statement. A list of the sessions that may wait completes each.
+// The queries for blockers have these columns: the session that waits, its blocker, whether that waits for a row lock (1) or for the
+// same metadata lock (M), and its statement. A list of the sessions that may wait completes each.
 #ifndef CARILLON_MYSQL_LOCK_QUERIES_H
 #define CARILLON_MYSQL_LOCK_QUERIES_H
 
@@ -22,9 +22,8 @@ static const char ROW_LOCKS[] =
 // A backup stops the whole node on purpose, and may.
 #define OF_BACKUPS "('GLOBAL', 'COMMIT', 'BACKUP LOCK')"
 #define STRONG "('EXCLUSIVE', 'SHARED_NO_READ_WRITE', 'SHARED_NO_WRITE', 'SHARED_READ_ONLY')"
-// The server prefers a waiting LOCK TABLES to an applier. Two clients that take turns at a table would keep it out for ever.
 static const char METADATA_LOCKS[] =
-    "SELECT a.processlist_id, b.processlist_id, h.lock_status = 'PENDING' AND UPPER(LEFT(b.processlist_info, 10)) <=> 'LOCK TABLE', "
+    "SELECT a.processlist_id, b.processlist_id, IF(h.lock_status = 'PENDING', 'M', 0), "
     "b.processlist_info FROM performance_schema.metadata_locks w "
     "JOIN performance_schema.threads a ON a.thread_id = w.owner_thread_id "
     "JOIN performance_schema.metadata_locks h ON h.object_type = w.object_type AND h.object_schema <=> w.object_schema "

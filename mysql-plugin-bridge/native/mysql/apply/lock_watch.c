@@ -74,6 +74,11 @@ static bool is_table_maintenance(const char *text) {
            !statement_has_pair(&statement, "UPDATE DROP ", "HISTOGRAM ");
 }
 
+// The server prefers a waiting LOCK TABLES to an applier. Two clients that take turns at a table would keep it out for ever.
+static bool locks_tables(const char *text) {
+    return statement_begins_with(&(struct statement){text, strlen(text), 0, server.version}, "LOCK ");
+}
+
 static bool runs_carillon_alter(uint32_t id) {
     struct provider *p = node_provider();
     return p && lease_is_held_by(p->lease, id);
@@ -122,7 +127,7 @@ static void on_blocker(void *context, const char *const *fields) {
     }
     if (blocker) {
         blocker->blocks = waiting->seqno < blocker->blocks ? waiting->seqno : blocker->blocks;
-        blocker->waits |= *fields[2] == '1';
+        blocker->waits |= *fields[2] == '1' || (*fields[2] == 'M' && locks_tables(fields[3]));
         blocker->is_indirect &= runs_carillon_alter(waiting->id);
     }
 }
