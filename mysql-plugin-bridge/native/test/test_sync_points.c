@@ -98,8 +98,8 @@ static void somebody_comes_to_each(void) {
     PASSES(&n->s, "local_monitor_slave_enter_sync", "apply_monitor_slave_enter_sync", "commit_monitor_slave_enter_sync");
 
     count += client_passes(&n->s);
-    // The others need a MariaDB: tests/replication/test_batches.py comes to the three of batches, tests/schema_changes to the four of DDL.
-    CHECK(count == DEBUG_SYNC_POINTS - 3 - 4);
+    // The others need a MariaDB: tests/replication comes to three of batches and one of commands, tests/schema_changes to the four of DDL.
+    CHECK(count == DEBUG_SYNC_POINTS - 3 - 1 - 4);
     node_end(n);
 }
 
