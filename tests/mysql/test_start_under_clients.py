@@ -9,7 +9,10 @@ import pytest
 
 pytestmark = pytest.mark.mysql_settings(nodes=1)
 
-CLIENTS = 16
+# One client for each. The first ones run although the node is not ready.
+STATEMENTS = ('rollback', 'commit', 'unlock tables', 'unlock instance', 'rollback and chain', 'commit and chain', 'rollback to s', 'do 1',
+              'begin', 'select * from mysql.db for update', 'lock tables mysql.db read', "do get_lock('a', 0)", "do is_free_lock('a')",
+              'do release_all_locks()', 'use mysql', 'show status')
 VARIABLE = 'replication_optimize_for_static_plugin_config'
 
 
@@ -17,13 +20,13 @@ VARIABLE = 'replication_optimize_for_static_plugin_config'
 def reconnecting_clients(group):
     ends = threading.Event()
 
-    def reconnect():
+    def reconnect(statement):
         while not ends.wait(0.001):
             # The server refuses connections at first, and then statements.
             with suppress(pymysql.OperationalError), group.connect(1, read_timeout=10) as connection:
-                connection.query('rollback')
+                connection.query(statement)
 
-    threads = [threading.Thread(target=reconnect, daemon=True) for _ in range(CLIENTS)]
+    threads = [threading.Thread(target=reconnect, args=[statement], daemon=True) for statement in STATEMENTS]
     for thread in threads:
         thread.start()
     try:

@@ -68,6 +68,12 @@ static void catch_up(THD *thread) {
     }
 }
 
+// The server takes clients before the provider has started.
+static void note_beginning(THD *thread) {
+    struct provider *p = node_provider();
+    *session_value(thread, SESSION_BEGAN_AT) = p ? (uint64_t)monitor_reached(&p->commit) : 0;
+}
+
 int admission_begin(struct observed *observed, int *error) {
     (void)observed;
     THD *thread = server.current_thread();
@@ -93,7 +99,7 @@ int admission_begin(struct observed *observed, int *error) {
     } else if (node_is_stopping()) { // then what it has waited for may have been left unapplied
         *error = ER_UNKNOWN_COM_ERROR;
     }
-    *session_value(thread, SESSION_BEGAN_AT) = (uint64_t)monitor_reached(&node_provider()->commit);
+    note_beginning(thread);
     return 0;
 }
 
