@@ -63,7 +63,8 @@ enum reading statement_reading(const struct statement *statement) {
         reads = !statement_has(statement, "wsrep_sync_wait wsrep_dirty_reads ") &&
                 (query_reads(lexer) || token_is(lexer_peek(lexer), "ROLE "));
     } else if (token_is(verb, "SHOW START FLUSH ")) {
-        reads = statement_has(statement, token_is(verb, "SHOW ") ? DEFINITIONS : "SNAPSHOT LOCK EXPORT ");
+        reads = statement_has(statement, token_is(verb, "SHOW ") ? DEFINITIONS : "SNAPSHOT LOCK EXPORT ") &&
+                !token_is(lexer_peek(lexer), "OPEN "); // the node's own cache, which mariadb-backup asks for
     } else if (token_is(verb, DDL) && !statement_is_about(statement, "TEMPORARY ") &&
                !(statement_is_about(statement, "TABLE ") && statement_has(statement, "SELECT "))) {
         return READS_IN_TURN;

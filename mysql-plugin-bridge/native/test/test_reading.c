@@ -35,6 +35,7 @@ static void an_unknown_function_may_read(void) {
 static void what_steers_or_watches_a_node_does_not_wait(void) {
     EXPECT(READS_NOTHING, "", "SELECT 1", "SELECT @@version", "SELECT 1 FROM DUAL", "COMMIT", "ROLLBACK", "BEGIN", "START TRANSACTION",
         "KILL 7", "SHUTDOWN", "UNLOCK TABLES", "SET NAMES utf8mb4", "SET GLOBAL wsrep_desync = ON", "SHOW STATUS LIKE 'wsrep%'",
+        "SHOW OPEN TABLES WHERE In_use = 1",
         "SHOW PROCESSLIST", "FLUSH LOGS", "SELECT COUNT(*) FROM information_schema.PROCESSLIST", "SELECT * FROM performance_schema.threads",
         "SET STATEMENT wsrep_sync_wait = 0 FOR SELECT * FROM t");
 }
