@@ -191,7 +191,6 @@ final class LocalStateAnnouncer {
         node.local.isSlow = true;
         node.local.be(NodeState.JOINED, node.local.desyncCount());
         node.local.showState();
-        node.syncPoints.fail();
     }
 
     /** An own message will not be ordered. */

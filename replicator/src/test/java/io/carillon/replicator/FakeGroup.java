@@ -42,6 +42,7 @@ final class FakeGroup implements Group {
     boolean isSlow;
     boolean isMajorityAway;
     boolean hasStartedOver;
+    boolean holdsBarriers;
     private UUID history;
     private long originSeq;
     private long barriers;
@@ -184,9 +185,16 @@ final class FakeGroup implements Group {
     @Override
     public long barrier() {
         final long barrier = ++barriers;
+        if (!holdsBarriers) {
+            answerLastBarrier();
+        }
+        return barrier;
+    }
+
+    void answerLastBarrier() {
+        final long barrier = barriers;
         cluster.changes.add(() ->
             listener.onBarrier(barrier, cluster.members.contains(this) ? cluster.order.endIndex() : RingResult.NOT_PRIMARY));
-        return barrier;
     }
 
     @Override

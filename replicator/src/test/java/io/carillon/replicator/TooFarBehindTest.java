@@ -93,6 +93,18 @@ final class TooFarBehindTest {
     }
 
     @Test
+    void aReadThatIsUnderWayGoesOnWhenItsNodeFallsBehind() {
+        c.group.holdsBarriers = true;
+        final long call = ++c.call;
+        c.replicator.syncPoint(call);
+        fallsBehind(c);
+        assertEquals(TOO_FAR_BEHIND, c.comment);
+        c.group.answerLastBarrier();
+        cluster.settle();
+        assertEquals("sync " + c.position.seqno(), c.results.get(call));
+    }
+
+    @Test
     void whereTooFewWouldBeInSyncTheOthersWaitLonger() {
         cluster.crash(c.group);
         fallsBehind(b);
