@@ -162,7 +162,7 @@ def test_ddl_at_the_gate_keeps_no_backup_waiting(site: Site) -> None:
                   'alter sequence s increment 0')
     at_gate = "select 1 from information_schema.processlist where state like 'Waiting for a base%'"
     with site.cluster.connect(2) as client, site.cluster.connect(2) as tool, ThreadPoolExecutor() as pool:
-        rows(client, 'use catalog')
+        rows(client, 'use catalog', 'set wsrep_sync_wait = 0')  # or it would wait before it takes a lock
         rows(tool, 'set lock_wait_timeout = 10')
         for number, statement in enumerate(statements):
             site.cluster.option(2, 'carillon.hold', 'base-without-ddl 60000')

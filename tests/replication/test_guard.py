@@ -429,7 +429,7 @@ def test_digest_opens_its_table_with_the_precision_that_was_just_set(nodes):
 @pytest.mark.full
 def test_kill_does_not_stop_a_statement_that_the_other_nodes_have_run(nodes):
     with session(nodes) as run, ThreadPoolExecutor(1) as thread:
-        (connection,), = run(f'{ROWS}; select connection_id()')
+        (connection,), = run(f'{ROWS}; set wsrep_sync_wait = 0; select connection_id()')
         with behind_a_write_of_n2(nodes, 'insert into shop.t values (3, 3)') as await_statement:
             done = thread.submit(run, 'alter table t add c int default 5, algorithm = copy')
             await_statement()
@@ -533,7 +533,7 @@ def test_session_that_is_stopped_while_it_opens_a_table_leaves_no_broken_trigger
 @pytest.mark.full
 def test_row_that_is_ordered_just_before_a_default_of_a_node_withdraws_the_statement(nodes):
     with session(nodes) as run, ThreadPoolExecutor(1) as thread, option(nodes, 'repl.causal_read_timeout', '0.1', '30'):
-        run('create table t (id int primary key)')
+        run('create table t (id int primary key); set wsrep_sync_wait = 0')
         with behind_a_write_of_n2(nodes, 'insert into shop.t values (1)') as await_statement:
             error = thread.submit(error_of, run, 'alter table t add u int default @@port')
             await_statement()
