@@ -3,7 +3,7 @@
 """Each MySQL node commits in the group's order, and neither locks nor table maintenance make it hang for that."""
 import random
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, nullcontext
+from contextlib import ExitStack, contextmanager, nullcontext
 from functools import partial
 from itertools import pairwise
 from threading import Event
@@ -143,9 +143,11 @@ def test_commits_share_one_write_to_the_disk(group):
     fresh(group, 'o', *ROWS)
     group.sql(1, 'set global binlog_group_commit_sync_delay = 1000000')
     try:
-        with ThreadPoolExecutor(4) as clients:
-            commits = [clients.submit(group.sql, 1, f'insert into o.t values ({i}, 0)') for i in range(3, 7)]
-            until(lambda: group.value(1, 'select @@global.gtid_owned').count('#') > 1, 'several commits are in the binary log, and wait')
+        with ExitStack() as stack, ThreadPoolExecutor(4) as clients:
+            # A later login or fresh read may wait for the first of these commits.
+            watcher, *sessions = (stack.enter_context(group.connect(1, init_command='set wsrep_sync_wait = 0')) for _ in range(5))
+            commits = [clients.submit(run, session, f'insert into o.t values ({i}, 0)') for i, session in enumerate(sessions, 3)]
+            until(lambda: run(watcher, 'select @@global.gtid_owned')[0][0].count('#') > 1, 'several commits wait in the binary log')
             assert [commit.exception() for commit in commits] == [None] * 4
     finally:
         group.sql(1, 'set global binlog_group_commit_sync_delay = 0')

@@ -283,17 +283,20 @@ def test_uncommitted_duplicate_does_not_fail_another_nodes_unique_index(shared_m
           'insert into t with recursive n (i) as (select 1 union all select i + 1 from n where i < 100000) select i, i from n')
     group.drained(2)
     log = LogTail(group, 2)
-    with group.connect(2, database='d') as writer, ThreadPoolExecutor() as pool:
+    has_index = "show index from d.t where key_name = 'u'"
+    # A new login would wait until n2 has run the statement.
+    with (group.connect(1, init_command=STALE) as first, group.connect(2, init_command=STALE) as second,
+          group.connect(2, database='d') as writer, ThreadPoolExecutor() as pool):
         def has_failed_once():
             altered = pool.submit(group.sql, 1, 'alter table d.t add unique index u (v)')  # its OK waits for another node
-            until(lambda: altered.done() or group.sql(1, "show index from d.t where key_name = 'u'"), 'n1 has the index', 60, 0.005)
-            while not group.sql(2, STALE, "show index from d.t where key_name = 'u'"):
+            until(lambda: altered.done() or run(first, has_index), 'n1 has the index', 60, 0.005)
+            while not run(second, has_index):
                 with suppress(pymysql.OperationalError, pymysql.IntegrityError):  # it is in the applier's way, or too late
                     writer.ping(reconnect=True)
                     run(writer, STALE, 'begin', 'insert into t values (0, 1)')
                 with suppress(pymysql.OperationalError, pymysql.InterfaceError):
                     writer.rollback()
-                assert group.sql(2, "show status like 'wsrep_ready'")[0][1] == 'ON'
+                assert run(second, "show status like 'wsrep_ready'")[0][1] == 'ON'
             altered.result()
             group.sql(1, 'alter table d.t drop index u')
             group.drained(2)
