@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Fresh reads and locks between the nodes."""
 import pytest
+from pymysql.constants import ER
 
 from replication.one_server import DEADLOCK, OneServer
 from rig import until
@@ -46,3 +47,19 @@ class TestMariaDb(OneServer):
         scene.option(2, f'signal={point}')
         assert read.result(timeout=10) == DEADLOCK
         assert scene.admin[2].one('select n from t') == 1
+
+    @pytest.mark.parametrize('waits', ['default', '1'])
+    @pytest.mark.parametrize(('statement', 'errors'), [
+        ('select * from t', {ER.QUERY_INTERRUPTED}),
+        ('start transaction with consistent snapshot', {ER.QUERY_INTERRUPTED, ER.LOCK_WAIT_TIMEOUT})])
+    def test_wait_for_a_fresh_read_is_killed_as_any_statement(self, scene, waits, statement, errors):
+        """With another value of wsrep_sync_wait, and within a procedure, it is the server that asks for the wait."""
+        scene.admin[1]('create table t (id int primary key)')
+        reader = scene.session(2, 'select * from t', f'set wsrep_sync_wait = {waits}')
+        watcher, number = scene.session(2, 'set wsrep_sync_wait = 0'), reader.connection.thread_id()
+        with scene.appliers_held(2):
+            scene.admin[1]('insert into t values (1)')
+            read = scene.pool.submit(reader.error, statement)
+            until(lambda: watcher(f'select 1 from information_schema.processlist where id = {number} and info is not null'), 'it waits')
+            watcher(f'kill query {number}')
+            assert read.result(timeout=10) in errors

@@ -17,6 +17,7 @@
 // These are of the servers' interface for engines.
 enum { READ_EXACT = 0, COMMAND_SELECT = 0, READ_COMMITTED = 1 };
 enum { ERROR_NOT_FOUND = 120, ERROR_DUPLICATE = 121, ERROR_NO_MEMORY = 128, ERROR_END = 137, ERROR_LOCK_WAIT = 146, ERROR_DEADLOCK = 149 };
+enum { ERROR_KILLED_IN_MARIADB = 188 };
 enum { ERROR_NO_PARENT = 151, ERROR_HAS_CHILD = 152 };
 
 // What a session has run last can hide the layout from one attempt.
@@ -322,7 +323,7 @@ static int await_fresh_table(void *session) {
     if (end != WAIT_OVER) {
         client_server->fail(session, end);
     }
-    return end == WAIT_OVER ? 0 : ERROR_LOCK_WAIT;
+    return end == WAIT_OVER ? 0 : end == WAIT_KILLED && !has_plugin() ? ERROR_KILLED_IN_MARIADB : ERROR_LOCK_WAIT;
 }
 
 static void note_table(struct client *client, void *session, const char *database, const char *name) {

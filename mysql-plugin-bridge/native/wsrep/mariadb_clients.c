@@ -14,6 +14,7 @@
 #include "mariadb/server_threads.h"
 #include "mariadb/vtable.h"
 #include "session/health.h"
+#include "sql/statement.h"
 
 #include <string.h>
 
@@ -181,7 +182,9 @@ bool mariadb_clients_await(void) {
     if (end == WAIT_OUTDATED_LOGIN) {
         fail(session, end);
     }
-    return end == WAIT_OVER;
+    // The server would report a timeout. It notices a kill by itself before it opens a table, but not before it takes a snapshot.
+    const struct statement statement = end == WAIT_KILLED ? mariadb_statement(session) : (struct statement){0};
+    return end == WAIT_OVER || (end == WAIT_KILLED && !statement_has(&statement, "SNAPSHOT "));
 }
 
 void mariadb_clients_note_ddl(void) {
